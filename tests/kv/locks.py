@@ -11,6 +11,8 @@ from ktap import wait_for
 from rpc import Rpc
 from servers import Background, Etcd, Group, ask, etcdctl_line, is_silent, refuses
 
+DENIED = "etcdserver: permission denied"
+
 
 def grant(client, *leases, ttl=600):
     for lease in leases:
@@ -233,7 +235,67 @@ def lock_protects_a_counter_while_the_store_compacts():
         assert group[1].call("Range", key=b"count")["kvs"][0]["value"] == b"120"
 
 
-ktap.run([answers_are_those_of_etcd, waiters_get_their_turns_in_order,
+def allow(group, **rights):
+    """Make a user for each name, with one right for the keys below "door/". Return the clients."""
+    client = group[1].rpc
+    for name, (kind, key, end) in rights.items():
+        client.call("UserAdd", name=name, password="word")
+        client.call("RoleAdd", name=name)
+        client.call("RoleGrantPermission", name=name,
+                    perm={"permType": kind, "key": key, "range_end": end})
+        client.call("UserGrantRole", user=name, role=name)
+    client.call("AuthEnable")
+    return [Rpc(group[1].url, token=client.call("Authenticate", name=name, password="word")["token"])
+            for name in rights]
+
+
+def u4_each_method_needs_its_right():
+    with Group(1) as group:
+        grant(group[1], 1, 2)
+        leader = group[1].call("Campaign", name=b"door", lease=1)["leader"]
+        _, reader, writer, narrow = allow(
+            group, root=("READ", b"a", b""), reader=("READ", b"door/", b"door0"),
+            writer=("WRITE", b"door/", b"door0"), narrow=("READWRITE", b"door/2", b""))
+        claims = [(method, {"name": b"door", "lease": 2}) for method in ("Lock", "Campaign")]
+        reads = [(method, {"name": b"door"}) for method in ("Leader", "Observe")]
+        writes = [("Unlock", {"key": b"door/1"}), ("Proclaim", {"leader": leader}),
+                  ("Resign", {"leader": leader})]
+        for client, calls in ((reader, claims + writes), (writer, claims + reads),
+                              (narrow, claims + reads + writes)):
+            for method, fields in calls:
+                for kind in (Rpc, Gateway):
+                    refuses(2, DENIED, kind(group[1].url, token=client.token).call, method,
+                            **fields)
+        assert reader.call("Leader", name=b"door")["kv"]["version"] == 1
+        assert keys(reader) == [b"door/1"]
+
+
+def u5_waiters_and_observers_end_with_their_right():
+    with Group(1) as group:
+        grant(group[1], 1, 2, 3, 4)
+        group[1].call("Lock", name=b"door", lease=1)
+        early = [queue_up(group[1].rpc, "Lock", 2), group[1].rpc.listen("Observe", name=b"door")]
+        early[1].next()
+        root, bob = allow(group, root=("READ", b"a", b""), bob=("READWRITE", b"door/", b"door0"))
+        for stream in early:
+            refuses(2, "etcdserver: user name is empty", stream.next)
+        waiters = [queue_up(bob, "Lock", 3), queue_up(bob, "Campaign", 4)]
+        observer = bob.listen("Observe", name=b"door")
+        observer.next()
+        root.call("RoleAdd", name="other")
+        assert is_silent(waiters[0], 0.3)
+        root.call("RoleGrantPermission", name="bob",
+                  perm={"permType": "READ", "key": b"door/", "range_end": b"door0"})
+        for stream in waiters:
+            refuses(2, DENIED, stream.next)
+        wait_for(lambda: keys(root) == [b"door/1"])
+        assert is_silent(observer, 0.3)
+        root.call("UserRevokeRole", name="bob", role="bob")
+        refuses(2, DENIED, observer.next)
+
+
+ktap.run([u4_each_method_needs_its_right, u5_waiters_and_observers_end_with_their_right,
+          answers_are_those_of_etcd, waiters_get_their_turns_in_order,
           waiter_without_its_key_is_refused, deadline_and_closed_connection_remove_the_key,
           late_removal_spares_the_key_of_a_new_attempt,
           etcdctl_and_the_services_exclude_each_other, observer_gets_each_leader_and_value,

@@ -52,6 +52,13 @@ static bool go_on(struct observer *o)
 	return !o->is_idle;
 }
 
+/* E8: a client of JSON may not read the error. */
+static void observer_fail(struct call *call, enum error error)
+{
+	call->closes = call->is_stream;
+	candidate_fail(call, error);
+}
+
 static bool observer_step(struct job *job, struct answer *part, size_t room)
 {
 	struct observer *o = container_of(job, struct observer, job);
@@ -71,13 +78,22 @@ static bool observer_step(struct job *job, struct answer *part, size_t room)
 	if (!error && !s->found.length && !job->call->is_stream)
 		error = ERR_NO_CANDIDATE;
 	if (error) {
-		job->call->closes = job->call->is_stream;
-		candidate_fail(job->call, error);
+		observer_fail(job->call, error);
 		return false;
 	}
 	if (s->found.length)
 		send_leader(o, part);
 	return !job->call->ended && go_on(o);
+}
+
+/* U5 */
+static void observer_recheck(struct job *job)
+{
+	const struct observer *o = container_of(job, struct observer, job);
+	const enum error error = call_may(job->call, search_span(&o->search), RIGHT_READ);
+
+	if (error)
+		observer_fail(job->call, error);
 }
 
 static void observer_free(struct job *job)
@@ -93,7 +109,10 @@ void leader_serve(struct call *call, const void *request)
 {
 	struct observer *o = allocate(sizeof(*o));
 
-	o->job = (struct job){ .call = call, .step = observer_step, .free = observer_free };
+	o->job = (struct job){
+		.call = call, .step = observer_step, .free = observer_free,
+		.recheck = observer_recheck,
+	};
 	call->job = &o->job;
 	if (!search_init(&o->search, bytes_of(((const Kv__Leader *)request)->name)))
 		return candidate_fail(call, ERR_BUSY);

@@ -165,13 +165,21 @@ static void grant(struct claim *c)
 	call_send(c->job.call, buffer_bytes(out));
 }
 
+/* U5 */
+static enum error claim_check_rights(const struct claim *c)
+{
+	return call_may(c->job.call, search_span(&c->search), RIGHT_READ) ? :
+	       call_may(c->job.call, (struct span){ buffer_bytes(&c->key) }, RIGHT_WRITE);
+}
+
 static enum error claim_check(const struct claim *c)
 {
-	const enum error error = scan_check(&c->search.scan, server.store);
+	enum error error = server.serving ? scan_check(&c->search.scan, server.store) :
+					    ERR_REPLACED;
 
-	if (!server.serving)
-		return ERR_REPLACED;
-	if (error && error != ERR_COMPACTED)
+	if (!error || error == ERR_COMPACTED)
+		error = claim_check_rights(c);
+	if (error)
 		return error;
 	if (was_created_at(buffer_bytes(&c->key), c->search.before))
 		return ERR_NONE;
@@ -304,7 +312,9 @@ static void claim_begin(struct call *call, const Kv__Campaign *request, bool is_
 	Kv__Entry entry = KV__ENTRY__INIT;
 	Kv__Grant lease = KV__GRANT__INIT;
 
-	c->job = (struct job){ .call = call, .step = claim_step, .free = claim_free };
+	c->job = (struct job){
+		.call = call, .step = claim_step, .free = claim_free, .recheck = job_wake,
+	};
 	call->job = &c->job;
 	c->is_campaign = is_campaign;
 	c->lease = request->lease ? : (int64_t)random_id();
