@@ -245,8 +245,8 @@ def allow(group, **rights):
                     perm={"permType": kind, "key": key, "range_end": end})
         client.call("UserGrantRole", user=name, role=name)
     client.call("AuthEnable")
-    return [Rpc(group[1].url, token=client.call("Authenticate", name=name, password="word")["token"])
-            for name in rights]
+    logins = [client.call("Authenticate", name=name, password="word") for name in rights]
+    return [Rpc(group[1].url, token=login["token"]) for login in logins]
 
 
 def u4_each_method_needs_its_right():

@@ -104,11 +104,10 @@ def tls_checks_clients_and_a_reload_takes_new_certificates():
 
 def other_methods_are_unimplemented():
     served = {"Range", "Put", "DeleteRange", "Txn", "Compact", "Watch", "Status", "MemberList",
-              "Alarm", "Lock", "Unlock", "Campaign", "Proclaim",
-              "Resign", "Leader", "Observe", "Defragment"}
+              "Alarm", "Lock", "Unlock", "Campaign", "Proclaim", "Resign", "Leader", "Observe",
+              "Defragment", "Snapshot", "Hash", "HashKV"}
     advice = {"MemberAdd": "cluster add", "MemberRemove": "cluster remove",
-              "MemberUpdate": "cluster move", "Snapshot": "backup save",
-              "MoveLeader": "leader resign"}
+              "MemberUpdate": "cluster move", "MoveLeader": "leader resign"}
     with Group(1) as group:
         for method in methods().keys() - served:
             if not method.startswith(("Lease", "Auth", "User", "Role")):

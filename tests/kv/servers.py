@@ -105,6 +105,10 @@ class Server:
         assert all(f"({name}, 1 so far)" in self.said() for name in counts), counts
         return counts
 
+    def metric(self, name):
+        page = Gateway(self.url).request("/metrics")[1].decode()
+        return float(re.search(rf"^{name} (.*)", page, re.M)[1])
+
     def call(self, method, **fields):
         return self.rpc.call(method, **fields)
 

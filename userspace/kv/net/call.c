@@ -22,6 +22,7 @@ static TAILQ_HEAD(, call) starved = TAILQ_HEAD_INITIALIZER(starved);
 static size_t n_calls, buffered, all_unsent;
 /* Like all_unsent, with a bound for each call, so that one long answer stops no watch or list. */
 static size_t bounded_unsent;
+static uint64_t all_sent;
 static bool has_new_room;
 /* The time of the last tick, without long pauses of the process, which are no fault of clients. */
 static uint64_t awake = 1;
@@ -157,6 +158,8 @@ static void call_free(struct call *c)
 
 void call_close(struct call *c)
 {
+	if (!c->ended)
+		c->code = CODE_CANCELED;
 	c->ended = true;
 	call_server->gone(c);
 	LIST_REMOVE(c, link);
@@ -264,6 +267,7 @@ static void add_part(struct call *c, struct bytes part)
 	if (part.length > c->owed)
 		return call_end(c, CODE_INTERNAL, "paxos-kv: the answer exceeds its length");
 	c->owed -= part.length;
+	all_sent += part.length;
 	if (c->encoding == AS_GRPC) {
 		buffer_add(&c->out, part.data, part.length);
 	} else {
@@ -476,4 +480,9 @@ void calls_fail(enum error error)
 	for (c = LIST_FIRST(&calls); c; c = LIST_NEXT(c, link))
 		if (c->encoding != AS_PAGE)
 			call_fail(c, error);
+}
+
+uint64_t calls_sent(void)
+{
+	return all_sent;
 }

@@ -54,6 +54,7 @@ struct call {
 	bool sends_whole;		/* its answer may be long, and cannot go in parts */
 	const struct method *method;
 	uint64_t barrier;		/* the last one that a request has needed, 0 = none */
+	uint64_t began;
 	struct job *job;		/* a stream has one for its watches */
 
 	struct buffer in;
@@ -138,6 +139,8 @@ bool calls_resume(void);
 /* Ends the calls that have waited for their lane since this time. */
 void calls_time_out(uint64_t since);
 void calls_fail(enum error error);
+/* The bytes of all messages so far, as protocol buffers. */
+uint64_t calls_sent(void);
 void calls_visit(void (*visit)(struct call *c));
 
 /* Clients of a stream over HTTP/1.1 parse each chunk, so a message waits until it is whole. */

@@ -280,6 +280,8 @@ static void value_from_wire(const ProtobufCFieldDescriptor *type, const struct f
 		if (named)
 			return buffer_print(out, "\"%s\"", named->name);
 		return buffer_print(out, "%d", (int)f->number);
+	case PROTOBUF_C_TYPE_UINT32:
+		return buffer_print(out, "%" PRIu32, (uint32_t)f->number);
 	case PROTOBUF_C_TYPE_INT64:
 		return buffer_print(out, "\"%" PRId64 "\"", (int64_t)f->number);
 	default:

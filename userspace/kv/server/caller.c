@@ -110,6 +110,14 @@ enum error call_may(struct call *call, struct span span, enum access access)
 	return call_check(call, access == RIGHT_READ ? right_read_span : right_write_span, &span);
 }
 
+void job_needs_root(struct job *job)
+{
+	const enum error error = call_check(job->call, NULL, NULL);
+
+	if (error)
+		call_fail(job->call, error);
+}
+
 static void recheck(struct call *call)
 {
 	if (call->job && call->job->recheck && !call->ended)

@@ -90,6 +90,7 @@ static struct command *command_new(struct call *call, const Kv__Entry *entry)
 	if (call)
 		call_hold(call);
 	TAILQ_INSERT_TAIL(&q->commands, c, link);
+	server.counts.commands++;
 	q->next = q->next ? : c;
 	server.has_work = true;
 	return c;
@@ -152,6 +153,8 @@ static void command_free_if_done(struct command *c)
 	if (c->errand)
 		*c->errand = c->applied ? ERRAND_APPLIED : ERRAND_IDLE;
 	TAILQ_REMOVE(&c->queue->commands, c, link);
+	server.counts.commands--;
+	server.counts.failed_commands += !c->applied;
 	if (c->then)
 		c->then(NULL, ERR_TIMEOUT, c->data);
 	free(c);

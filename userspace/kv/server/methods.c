@@ -101,6 +101,14 @@ static enum way local_way(void *request, enum error *error)
 	return AT_ONCE;
 }
 
+/* A server that has lost its group must still be able to give what it has. */
+static enum way rescue_way(void *request, enum error *error)
+{
+	(void)request;
+	(void)error;
+	return group_has_leader() ? AFTER_BARRIER : AT_ONCE;
+}
+
 static enum way direct_way(void *request, enum error *error)
 {
 	(void)request;
@@ -179,6 +187,13 @@ static const struct method methods[] = {
 	  &kv__header_response__descriptor, .serve = role_grant_serve },
 	{ AUTH "RoleRevokePermission", "/auth/role/revoke", &kv__revoke_right__descriptor,
 	  &kv__header_response__descriptor, .serve = role_revoke_serve },
+	{ ETCD "Maintenance/Snapshot", "/maintenance/snapshot", &kv__empty__descriptor,
+	  &kv__snapshot_response__descriptor, .serve = snapshot_serve, .way = rescue_way,
+	  .is_stream = true, .takes_one = true },
+	{ ETCD "Maintenance/Hash", "/maintenance/hash", &kv__empty__descriptor,
+	  &kv__hash_response__descriptor, .serve = hash_serve, .way = rescue_way },
+	{ ETCD "Maintenance/HashKV", "/maintenance/hashkv", &kv__hash_kv__descriptor,
+	  &kv__hash_response__descriptor, .serve = hash_kv_serve, .way = rescue_way },
 	{ LOCK "Lock", "/lock/lock", &kv__lock__descriptor, &kv__lock_response__descriptor,
 	  KV__ENTRY__IS_TXN, lock_serve, direct_way, .right = right_lock },
 	{ LOCK "Unlock", "/lock/unlock", &kv__unlock__descriptor, &kv__header_response__descriptor,
@@ -200,7 +215,8 @@ static const struct method methods[] = {
 	{ HEALTH "Check", NULL, &kv__health__descriptor, &kv__health_response__descriptor,
 	  .serve = health_check_serve, .way = direct_way, .right = right_none },
 	{ HEALTH "Watch", NULL, &kv__health__descriptor, &kv__health_response__descriptor,
-	  .serve = health_watch_serve, .way = direct_way, .is_stream = true, .right = right_none },
+	  .serve = health_watch_serve, .way = direct_way, .is_stream = true, .takes_one = true,
+	  .right = right_none },
 	{ "/paxoskv.Admin/Set", NULL, &kv__settings__descriptor, &kv__header_response__descriptor,
 	  KV__ENTRY__IS_SETTINGS, .way = settings_way },
 	{ "/paxoskv.Admin/Show", NULL, &kv__empty__descriptor, &kv__show_response__descriptor,
@@ -219,15 +235,13 @@ static const struct {
 	{ ETCD "Cluster/MemberUpdate", "/cluster/member/update",
 	  "use \"paxosctl cluster move\"" },
 	{ ETCD "Cluster/MemberPromote", "/cluster/member/promote", "use \"paxosctl cluster add\"" },
-	{ ETCD "Maintenance/Snapshot", "/maintenance/snapshot", "use \"paxosctl backup save\"" },
 	{ ETCD "Maintenance/MoveLeader", "/maintenance/transfer-leadership",
 	  "use \"paxosctl leader resign\"" },
-	{ ETCD "Maintenance/Hash", "/maintenance/hash",
-	  "\"paxosctl group health\" compares the logs" },
 	{ ETCD "Maintenance/Downgrade", "/maintenance/downgrade", "it has releases of its own" },
 };
 
 static uint64_t requests[ARRAY_SIZE(methods)];
+static struct method_counts counts[ARRAY_SIZE(methods)];
 
 static const char *after(const char *text, const char *prefix)
 {
@@ -282,6 +296,8 @@ void method_begin(struct call *call)
 	if (call->verb != VERB_POST && !call->is_grpc)
 		return page_text(call, 405, "Method Not Allowed\n");
 	call->method = m;
+	call->began = clock_now();
+	counts[m - methods].started++;
 	call->takes = m->takes;
 	call->gives = m->gives;
 	call->is_stream = m->is_stream;
@@ -404,6 +420,7 @@ size_t method_take(struct call *call, struct bytes message)
 	const size_t kept = arena.size;
 
 	requests[m - methods]++;
+	server.counts.received += message.length;
 	if (!error && has_zero_in_text(m->takes, message))
 		error = ERR_ZERO_BYTE;
 	if (!error && m->way)
@@ -416,6 +433,29 @@ size_t method_take(struct call *call, struct bytes message)
 		dispatch(call, &arena, request, way);
 	arena_free(&arena);
 	return kept;
+}
+
+void method_end(struct call *call)
+{
+	struct method_counts *c = call->method ? &counts[call->method - methods] : NULL;
+
+	if (!c)
+		return;
+	c->handled[call->code]++;
+	if (!call->is_stream && !call->lasts)
+		histogram_add(&c->times, clock_now() - call->began);
+}
+
+const struct method_counts *method_counts(size_t index)
+{
+	const struct method *m = methods + index;
+
+	if (index == ARRAY_SIZE(methods))
+		return NULL;
+	counts[index].path = m->grpc;
+	counts[index].type = !m->is_stream ? "unary" : m->takes_one ? "server_stream" :
+								      "bidi_stream";
+	return &counts[index];
 }
 
 void methods_print_counts(struct buffer *out)

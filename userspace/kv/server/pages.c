@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The pages /version, /health, /livez, /readyz and /metrics, with the parameters of etcd's. */
-#include <inttypes.h>
-
+/* The pages /version, /health, /livez and /readyz, with the parameters of etcd's. */
 #include "server.h"
 
 #define JSON	"application/json"
@@ -160,60 +158,6 @@ static void serve_version(struct call *call)
 	send_page(call, 200, JSON, &b);
 }
 
-static void describe(struct buffer *b, const char *name, const char *type, const char *help)
-{
-	buffer_print(b, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
-}
-
-static void gauge(struct buffer *b, const char *name, int64_t value, const char *help)
-{
-	describe(b, name, "gauge", help);
-	buffer_print(b, "%s %" PRId64 "\n", name, value);
-}
-
-/* A figure that means the same as one of etcd has its name, for the dashboards that exist. */
-static void serve_metrics(struct call *call)
-{
-	const struct store *s = server.store;
-	struct buffer b = { NULL };
-	size_t watches, behind;
-	enum refusal kind;
-
-	watches_count(&watches, &behind);
-	gauge(&b, "etcd_server_has_leader", group_has_leader(), "1 if a leader answers this node.");
-	gauge(&b, "etcd_server_is_leader",
-	      group_has_leader() && server.info.leader == server.info.node, "1 if this node leads.");
-	gauge(&b, "paxos_kv_serving", !group_trouble(), "1 if the server takes requests.");
-	gauge(&b, "etcd_debugging_mvcc_watcher_total", (int64_t)watches, "Watches.");
-	gauge(&b, "etcd_debugging_mvcc_slow_watcher_total", (int64_t)behind,
-	      "Watches that are behind the revision.");
-	gauge(&b, "paxos_kv_connections", seats.taken, "Open connections.");
-	describe(&b, "paxos_kv_refused_connections_total", "counter",
-		 "Connections beyond the limit.");
-	buffer_print(&b, "paxos_kv_refused_connections_total %" PRIu64 "\n",
-		     refusal_count(REFUSED_CONNECTIONS));
-	describe(&b, "paxos_kv_refusals_total", "counter", "Connections and calls turned away.");
-	for (kind = 0; kind < REFUSALS; kind++)
-		buffer_print(&b, "paxos_kv_refusals_total{reason=\"%s\"} %" PRIu64 "\n",
-			     refusal_name(kind), refusal_count(kind));
-	describe(&b, "paxos_kv_requests_total", "counter", "Messages from clients.");
-	methods_print_counts(&b);
-	if (server.serving) {
-		gauge(&b, "etcd_debugging_mvcc_current_revision", s->state.revision, "The revision.");
-		gauge(&b, "etcd_debugging_mvcc_compact_revision", MAX(s->state.compacted, 0),
-		      "The revision of the last compaction.");
-		gauge(&b, "etcd_debugging_mvcc_keys_total", (int64_t)s->live_keys, "Keys.");
-		gauge(&b, "etcd_mvcc_db_total_size_in_bytes", (int64_t)disk_size(s->disk),
-		      "Size of the file.");
-		gauge(&b, "etcd_mvcc_db_total_size_in_use_in_bytes", store_used(s),
-		      "Size that counts against the quota.");
-		gauge(&b, "etcd_server_quota_backend_bytes", s->state.quota, "The quota.");
-		gauge(&b, "paxos_kv_leases", (int64_t)s->leases.count, "Leases.");
-		gauge(&b, "paxos_kv_alarms", (int64_t)s->n_alarms, "Active alarms.");
-	}
-	send_page(call, 200, "text/plain; version=0.0.4; charset=utf-8", &b);
-}
-
 void page_serve(struct call *call)
 {
 	void (*serve)(struct call *call) = NULL;
@@ -222,7 +166,7 @@ void page_serve(struct call *call)
 	if (path_is(call, "/version", NULL))
 		serve = serve_version;
 	else if (path_is(call, "/metrics", NULL))
-		serve = serve_metrics;
+		serve = metrics_serve;
 	else if (path_is(call, "/livez", NULL) || path_is(call, "/livez", check_names[CHECK_LOCAL]))
 		serve = serve_liveness;
 	else if (path_is(call, "/health", NULL) || path_is(call, "/readyz", NULL))

@@ -125,9 +125,9 @@ void status_serve(struct call *call, const void *request)
 
 	(void)request;
 	status.version = (char *)server.options.version;
-	/* The file grows at a commit, and clients expect it to hold all that is in use. */
-	status.dbsizeinuse = store_used(s) + RECORD_COST;
-	status.dbsize = MAX((int64_t)disk_size(s->disk), status.dbsizeinuse);
+	/* Clients compare the size with the quota, and take 0 for a fault. */
+	status.dbsize = store_used(s) + RECORD_COST;
+	status.dbsizeinuse = status.dbsize;
 	status.leader = group_has_leader() ? server.info.leader : 0;
 	status.raftindex = paxosnl_log_instance(server.log);
 	status.raftappliedindex = status.raftindex;

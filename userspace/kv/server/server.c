@@ -17,7 +17,13 @@ static void begin(struct call *call)
 		page_serve(call);
 }
 
-static const struct call_server handlers = { begin, method_take, job_resume, job_end };
+static void gone(struct call *call)
+{
+	method_end(call);
+	job_end(call);
+}
+
+static const struct call_server handlers = { begin, method_take, job_resume, gone };
 
 /* The turn that reads a store calls this again and again, so that probes get their answers. */
 static void meanwhile(void)

@@ -34,7 +34,9 @@ struct server_options {
 /* For the metrics, since the start. */
 struct server_counts {
 	uint64_t leaders;
-	uint64_t commands, ended_commands, failed_commands;
+	uint64_t commands;	/* that exist */
+	uint64_t failed_commands;
+	uint64_t received;	/* bytes */
 	struct histogram commits;
 };
 
@@ -146,7 +148,19 @@ uint64_t reads_silence(void);
 void reads_abandon(void);
 void reads_close(void);
 
+/* metrics.c */
+void metrics_serve(struct call *call);
+
 /* methods.c */
+struct method_counts {
+	const char *path, *type;
+	uint64_t started, handled[CODES];
+	struct histogram times;
+};
+
+/* Returns NULL after the last method. */
+const struct method_counts *method_counts(size_t index);
+void method_end(struct call *call);
 bool method_is_meant(const struct call *call);
 void method_begin(struct call *call);
 size_t method_take(struct call *call, struct bytes message);
@@ -205,6 +219,8 @@ bool caller_may_be_ahead(struct call *call);
 enum error call_check(struct call *call, right_cb right, const void *request);
 enum error call_may(struct call *call, struct span span, enum access access);
 void callers_recheck(void);
+/* For &job.recheck. */
+void job_needs_root(struct job *job);
 /* Returns a text from malloc(). */
 char *token_make(const Kv__Account *user);
 
@@ -212,6 +228,13 @@ char *token_make(const Kv__Account *user);
 void health_check_serve(struct call *call, const void *request);
 void health_watch_serve(struct call *call, const void *request);
 void health_tick(void);
+
+/* saves.c */
+void snapshot_serve(struct call *call, const void *request);
+
+/* digests.c */
+void hash_serve(struct call *call, const void *request);
+void hash_kv_serve(struct call *call, const void *request);
 
 /* defragment.c */
 void defragment_serve(struct call *call, const void *request);

@@ -5,6 +5,7 @@
 /* The status codes of gRPC. */
 enum code {
 	CODE_OK = 0,
+	CODE_CANCELED = 1,
 	CODE_UNKNOWN = 2,
 	CODE_INVALID = 3,
 	CODE_DEADLINE = 4,
@@ -18,6 +19,7 @@ enum code {
 	CODE_UNAVAILABLE = 14,
 	CODE_DATA_LOSS = 15,
 	CODE_UNAUTHENTICATED = 16,
+	CODES,
 };
 
 enum error {
