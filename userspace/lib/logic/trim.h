@@ -24,7 +24,7 @@ struct trim_view {
 	bool damaged;		/* no file has replaced a damaged snapshot */
 	bool retired;		/* an application was retired before the first trim */
 	uint64_t saved;		/* beside a position: a saved state that is not trimmed, 0 = none */
-	bool running;		/* an application with durable positions runs with a checked store */
+	bool running;		/* an application has checked its store, and reports positions */
 	uint64_t kept;		/* a state that is being saved, sent or loaded, 0 = none */
 	bool needed;		/* a node waits for that state, and not only a backup */
 };

@@ -286,7 +286,8 @@ static void copies_collect(struct ctl *ctl, const char *name)
 	struct survey sv;
 	uint64_t up;
 
-	if (store_init(&c.st, ctl->nl, name) || !c.st.group.has_identity || survey_begin(&sv, &c.st))
+	if (store_init(&c.st, ctl->nl, name) || !c.st.group.has_identity ||
+	    survey_begin(&sv, &c.st))
 		return;
 	up = sv.up & ~sv.leaving;
 	if (!up || ask_proof(&c.st, NULL, &c.own) || c.own.state < c.st.group.trim)
@@ -308,18 +309,29 @@ static void copies_collect(struct ctl *ctl, const char *name)
 		     keeper, name);
 }
 
-/* The group is down, so only the certain loss of the application's state may stop the command. */
-int copies_allow_recovery(struct ctl *ctl, const char *name, bool force)
+static bool copies_are_passed(struct ctl *ctl, const char *name)
 {
 	struct trim_view v;
 	struct store st;
 
-	/* The kernel refuses. */
-	if (leader_of(ctl, name))
-		return EXIT_DONE;
-	copies_collect(ctl, name);
-	if (force || store_init(&st, ctl->nl, name) || store_view(&st, &v, NULL) ||
-	    !trim_is_passed(&v))
+	return !store_init(&st, ctl->nl, name) && !store_view(&st, &v, NULL) && trim_is_passed(&v);
+}
+
+/* The group is down, so only the certain loss of the application's state may stop the command. */
+int copies_allow_recovery(struct ctl *ctl, const char *name, bool force)
+{
+	const uint64_t end = now_ms() + SILENT_MS;
+
+	/* The kernel may agree in spite of a leader, whose quorum may just be going. */
+	while (leader_of(ctl, name) && copies_are_passed(ctl, name) && now_ms() < end)
+		poll(NULL, 0, AGAIN_MS);
+	if (!leader_of(ctl, name)) {
+		copies_collect(ctl, name);
+	} else if (!force && copies_are_passed(ctl, name)) {
+		fail("cannot recover group \"%s\": it has a leader, and can go on", name);
+		return EXIT_REFUSED;
+	}
+	if (force || !copies_are_passed(ctl, name))
 		return EXIT_DONE;
 	fail("this node has trimmed the log of \"%s\" past the state of its application, and no member gives it a state: run the command on a host that has one, or start such a host and its application and repeat it here, or restore a backup; \"force\" goes on without the state",
 	     name);
