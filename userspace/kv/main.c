@@ -209,6 +209,9 @@ int main(int argc, char **argv)
 		else
 			admin_import(&options.from, &options.to);
 		break;
+	case RESET_ROOT:
+		admin_reset_root(options.server.group, options.to.password_file);
+		break;
 	case DROP_IMPORT:
 		admin_drop_import(&options.to);
 		break;

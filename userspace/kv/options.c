@@ -17,9 +17,10 @@ static const char usage[] =
 	"usage: paxos-kv [OPTION...] GROUP\n"
 	"       paxos-kv --show [CLIENT]\n"
 	"       paxos-kv --set { quota=SIZE | history=REVISIONS } [CLIENT]\n"
-	"       paxos-kv --import URL [--from-ca FILE] [--from-cert FILE --from-key FILE] [CLIENT]\n"
+	"       paxos-kv --import URL [SOURCE] [CLIENT]\n"
 	"       paxos-kv --import FILE [CLIENT]\n"
 	"       paxos-kv --drop-import [CLIENT]\n"
+	"       paxos-kv --reset-root GROUP [--password-file FILE]\n"
 	"\n"
 	"Serve etcd's v3 API from a group, or send a command to a running server.\n"
 	"\n"
@@ -35,12 +36,17 @@ static const char usage[] =
 	"  --token-ttl SECONDS          for which a login lasts; default 3600\n"
 	"  --etcd-version X.Y.Z         the version that clients see; default " ETCD_VERSION "\n"
 	"\n"
-	"CLIENT is [--endpoint URL] [--ca FILE] [--cert FILE --key FILE].\n";
+	"CLIENT is [--endpoint URL] [--ca FILE] [--cert FILE --key FILE]\n"
+	"          [--user NAME [--password-file FILE]].\n"
+	"SOURCE is [--from-ca FILE] [--from-cert FILE --from-key FILE]\n"
+	"          [--from-user NAME [--from-password-file FILE]].\n"
+	"Without its file, a password is asked for. The file - is the standard input.\n";
 
 enum id {
 	O_LISTEN, O_ADVERTISE, O_NAME, O_DATA, O_INSECURE, O_CONNECTIONS, O_PROGRESS, O_ETCD,
 	O_TOKEN_TTL, O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
-	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_HELP, O_VERSION, OPTIONS,
+	O_USER, O_PASSWORD, O_FROM_USER, O_FROM_PASSWORD,
+	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_RESET_ROOT, O_HELP, O_VERSION, OPTIONS,
 };
 
 static const struct {
@@ -64,10 +70,15 @@ static const struct {
 	[O_FROM_CERT] = { "from-cert", true, IMPORT },
 	[O_FROM_KEY] = { "from-key", true, IMPORT },
 	[O_FROM_CA] = { "from-ca", true, IMPORT },
+	[O_USER] = { "user", true, CLIENT },
+	[O_PASSWORD] = { "password-file", true, CLIENT | RESET_ROOT },
+	[O_FROM_USER] = { "from-user", true, IMPORT },
+	[O_FROM_PASSWORD] = { "from-password-file", true, IMPORT },
 	[O_SET] = { "set", true, SET },
 	[O_SHOW] = { "show", false, SHOW },
 	[O_IMPORT] = { "import", true, IMPORT },
 	[O_DROP_IMPORT] = { "drop-import", false, DROP_IMPORT },
+	[O_RESET_ROOT] = { "reset-root", true, RESET_ROOT },
 	[O_HELP] = { "help" },
 	[O_VERSION] = { "version" },
 };
@@ -121,8 +132,9 @@ static void read_options(struct options *o, const char **given, int argc, char *
 	opterr = 0;
 	while ((id = getopt_long(argc, argv, ":", list, NULL)) >= 0) {
 		if (id >= OPTIONS)
-			die(EXIT_FAILED, "%s \"%s\": see paxos-kv --help",
-			    id == ':' ? "no value after" : "invalid option", argv[optind - 1]);
+			die(EXIT_FAILED, "%s \"%.*s\": see paxos-kv --help",
+			    id == ':' ? "no value after" : "invalid option",
+			    (int)strcspn(argv[optind - 1], "="), argv[optind - 1]);
 		if (id == O_HELP || id == O_VERSION) {
 			fputs(id == O_HELP ? usage : "paxos-kv " PAXOS_VERSION "\n", stdout);
 			exit(EXIT_DONE);
@@ -150,6 +162,18 @@ static struct tls_files files_of(const char *const *given, enum id cert, bool tl
 		die(EXIT_FAILED, "--%s needs a URL with https",
 		    known[files.cert ? cert : cert + 2].name);
 	return files;
+}
+
+static void parse_login(struct endpoint *e, const char *const *given, enum id user)
+{
+	e->user = given[user];
+	e->password_file = given[user + 1];
+	e->user_option = user == O_USER ? "--user" : "--from-user";
+	if (e->password_file && !e->user)
+		die(EXIT_FAILED, "--%s needs %s", known[user + 1].name, e->user_option);
+	if (e->user && strchr(e->user, ':'))
+		die(EXIT_FAILED, "%s takes no password, since all users could see it: use --%s",
+		    e->user_option, known[user + 1].name);
 }
 
 static void check_name(const char *name)
@@ -222,6 +246,12 @@ void options_parse(struct options *o, int argc, char **argv)
 		o->server.group = argv[optind];
 		return parse_server(o, given);
 	}
+	if (o->task == RESET_ROOT) {
+		o->server.group = given[O_RESET_ROOT];
+		o->to.password_file = given[O_PASSWORD];
+		return;
+	}
+	parse_login(&o->to, given, O_USER);
 	url_parse(&o->to.url, "--endpoint", given[O_ENDPOINT] ? : DEFAULT_URL);
 	o->to.files = files_of(given, O_CERT, o->to.url.tls);
 	if (o->task == SET)
@@ -232,5 +262,8 @@ void options_parse(struct options *o, int argc, char **argv)
 		else
 			o->file = given[O_IMPORT];
 		o->from.files = files_of(given, O_FROM_CERT, o->from.url.tls);
+		parse_login(&o->from, given, O_FROM_USER);
+		if (o->file && o->from.user)
+			die(EXIT_FAILED, "--from-user needs a URL to import from");
 	}
 }

@@ -8,7 +8,7 @@
 #define LISTENERS_MAX	8
 
 /* Bits, so that an option can belong to several. */
-enum task { SERVE = 1, SET = 2, SHOW = 4, IMPORT = 8, DROP_IMPORT = 16 };
+enum task { SERVE = 1, SET = 2, SHOW = 4, IMPORT = 8, DROP_IMPORT = 16, RESET_ROOT = 32 };
 
 struct options {
 	enum task task;

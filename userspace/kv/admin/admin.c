@@ -16,7 +16,6 @@
 #define PAGE_BYTES	(4 * MIB)	/* at which the pages from etcd stop growing */
 #define PAGE_KEYS	4096
 #define STEP_BYTES	(256 * KIB)	/* of keys in one entry, unless one key has more */
-#define STEP_LEASES	1024
 #define JUMP_MIN	4000000000LL	/* more revisions than a recent file can lack */
 
 static void call_admin(const struct endpoint *to, const char *path, const void *request)
@@ -37,7 +36,7 @@ void admin_drop_import(const struct endpoint *to)
 	Kv__Import drop = KV__IMPORT__INIT;
 
 	drop.step = KV__IMPORT__STEP__DROP;
-	call_admin(to, "/paxoskv.Admin/Import", &drop);
+	call_admin(to, IMPORT_PATH, &drop);
 }
 
 void admin_show(const struct endpoint *to)
@@ -53,20 +52,10 @@ void admin_show(const struct endpoint *to)
 	client_close(c);
 }
 
-struct import {
-	struct client *from, *to;
-	uint64_t id;
-	int64_t revision;
-	int64_t keys;
-	size_t leases;
-	Kv__Grant grants[STEP_LEASES];	/* the leases that are not sent yet */
-	size_t n_grants;
-};
-
 static void send_step(const struct import *i, Kv__Import *step)
 {
 	step->id = i->id;
-	client_call(i->to, "/paxoskv.Admin/Import", step, &kv__header_response__descriptor);
+	client_call(i->to, IMPORT_PATH, step, &kv__header_response__descriptor);
 }
 
 static void import_begin(struct import *i, const struct endpoint *to)
@@ -85,9 +74,14 @@ static void import_end(const struct import *i)
 
 	step.step = KV__IMPORT__STEP__END;
 	step.count = i->keys;
+	step.logins = i->logins;
 	send_step(i, &step);
 	printf("imported %" PRId64 " keys and %zu leases at revision %" PRId64 "\n", i->keys,
 	       i->leases, i->revision);
+	if (i->leases)
+		say("the leases begin anew: each has its whole TTL from now");
+	if (i->logins)
+		say("logins are on, as in the source");
 	client_close(i->to);
 }
 
@@ -141,6 +135,24 @@ static void copy_leases(struct import *i)
 	buffer_free(&ids);
 }
 
+static void check_key(const struct import *i, Kv__KeyValue *kv)
+{
+	Kv__Import step = KV__IMPORT__INIT;
+	const char *why = NULL;
+
+	step.step = KV__IMPORT__STEP__ADD;
+	step.id = i->id;
+	step.kvs = &kv;
+	step.n_kvs = 1;
+	if (kv__import__get_packed_size(&step) > MESSAGE_MAX)
+		why = "it has more than 2 MiB with its value";
+	else if (!import_key_is_valid(kv, i->revision))
+		why = "its revisions or its version are not valid";
+	if (why)
+		client_fail(i->to, text_of("cannot import the key %s: %s; delete it in the source",
+					   quoted(bytes_of(kv->key)), why));
+}
+
 /* Returns the bytes of the page. */
 static size_t copy_page(const struct import *i, const Kv__RangeResponse *page)
 {
@@ -150,6 +162,7 @@ static size_t copy_page(const struct import *i, const Kv__RangeResponse *page)
 	step.step = KV__IMPORT__STEP__ADD;
 	step.kvs = page->kvs;
 	for (n = 0; n < page->n_kvs; n++) {
+		check_key(i, page->kvs[n]);
 		size = kv__key_value__get_packed_size(page->kvs[n]);
 		if (step.n_kvs && bytes + size > STEP_BYTES) {
 			send_step(i, &step);
@@ -207,6 +220,7 @@ void admin_import(const struct endpoint *from, const struct endpoint *to)
 	i.revision = counted->header->revision;
 	i.keys = counted->count;
 	import_begin(&i, to);
+	copy_accounts(&i);
 	copy_leases(&i);
 	copy_keys(&i, &key);
 	counted = read_from(&i, &count, &key);
@@ -281,7 +295,8 @@ static void copy_stored_keys(const struct import *i, struct store *s)
 			list[page.n_kvs++] = wire_unpack(&arena, &kv__key_value__descriptor,
 							 version_read(s, v), &error);
 			if (error)
-				die(EXIT_FAILED, "cannot import a key: %s", error_text(error));
+				die(EXIT_FAILED, "cannot import the key %s: %s",
+				    quoted(key_name(k)), error_text(error));
 		}
 		copy_page(i, &page);
 		arena_free(&arena);
@@ -293,12 +308,13 @@ void admin_import_file(const char *path, const struct endpoint *to)
 	struct store *s = open_file(path);
 	struct import i = {
 		.id = random_id(), .revision = revision_after(s->state.revision),
-		.keys = (int64_t)s->live_keys,
+		.keys = (int64_t)s->live_keys, .logins = s->logins.enabled,
 	};
 	const struct lease *l;
 	const struct node *n;
 
 	import_begin(&i, to);
+	accounts_export(s, import_account, &i);
 	for (n = s->leases.first; n; n = n->next) {
 		l = container_of(n, struct lease, node);
 		add_lease(&i, l->id, l->ttl);

@@ -12,10 +12,13 @@
 
 #define PATIENCE	30	/* seconds without a byte */
 #define FRAME_HEAD	5
+#define QUOTED_MAX	300
 #define WINDOW		INT32_MAX
 
 struct client {
+	const struct endpoint *endpoint;
 	const struct url *url;
+	char *password, *token;
 	int fd;
 	struct tls *tls;
 	nghttp2_session *h2;
@@ -117,13 +120,41 @@ static void client_connect(struct client *c)
 	fail(c, EXIT_NOT_KNOWN, strerror(error));
 }
 
+static void log_in(struct client *c)
+{
+	Kv__Login login = KV__LOGIN__INIT;
+	const Kv__LoginResponse *r;
+
+	free(c->token);
+	c->token = NULL;
+	login.name = (char *)c->endpoint->user;
+	login.password = c->password;
+	r = client_try(c, "/etcdserverpb.Auth/Authenticate", &login,
+		       &kv__login_response__descriptor);
+	if (r)
+		c->token = text_of("%s", r->token);
+	else if (!client_got(c, ERR_LOGINS_OFF) && c->code != CODE_UNIMPLEMENTED)
+		client_fail(c, NULL);
+}
+
+static char *ask_password(const struct endpoint *e)
+{
+	char *prompt = text_of("Password of %s at %s: ", e->user, e->url.text);
+	char *password = password_read(e->password_file, prompt);
+
+	free(prompt);
+	return password;
+}
+
 struct client *client_open(const struct endpoint *e)
 {
 	const nghttp2_settings_entry window = { NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, WINDOW };
 	struct client *c = allocate(sizeof(*c));
 	nghttp2_session_callbacks *callbacks;
 
+	c->endpoint = e;
 	c->url = &e->url;
+	c->password = e->user ? ask_password(e) : NULL;
 	if (e->url.tls && !tls_load(&e->files))
 		exit(EXIT_FAILED);
 	client_connect(c);
@@ -138,6 +169,8 @@ struct client *client_open(const struct endpoint *e)
 	    nghttp2_session_set_local_window_size(c->h2, 0, 0, WINDOW))
 		die(EXIT_FAILED, "no memory for HTTP/2");
 	nghttp2_session_callbacks_del(callbacks);
+	if (e->user)
+		log_in(c);
 	return c;
 }
 
@@ -151,6 +184,8 @@ void client_close(struct client *c)
 	buffer_free(&c->wire);
 	buffer_free(&c->request);
 	buffer_free(&c->response);
+	free(c->password);
+	free(c->token);
 	free(c);
 }
 
@@ -193,33 +228,95 @@ static nghttp2_nv line(const char *name, const char *value)
 	return (nghttp2_nv){ (uint8_t *)name, (uint8_t *)value, strlen(name), strlen(value) };
 }
 
-void *client_call(struct client *c, const char *path, const void *request,
-		  const ProtobufCMessageDescriptor *gives)
+static void exchange(struct client *c, const char *path, const void *request)
 {
 	const nghttp2_data_provider body = { { .ptr = &c->request }, read_request };
 	const nghttp2_nv lines[] = {
 		line(":method", "POST"), line(":scheme", c->tls ? "https" : "http"),
 		line(":path", path), line(":authority", strstr(c->url->text, "//") + 2),
 		line("content-type", "application/grpc"), line("te", "trailers"),
+		line("token", c->token ? : ""),
 	};
 
+	buffer_clear(&c->request);
 	buffer_extend(&c->request, FRAME_HEAD);
 	wire_pack(&c->request, request);
 	number_put(c->request.data, c->request.length - FRAME_HEAD, FRAME_HEAD);
 	buffer_clear(&c->response);
 	c->ended = false;
 	c->code = -1;
-	if (nghttp2_submit_request(c->h2, NULL, lines, ARRAY_SIZE(lines), &body, NULL) < 0)
+	c->message[0] = '\0';
+	if (nghttp2_submit_request(c->h2, NULL, lines, ARRAY_SIZE(lines) - !c->token, &body,
+				   NULL) < 0)
 		fail(c, EXIT_NOT_KNOWN, "the server takes no more calls");
 	for (send_all(c); !c->ended; send_all(c))
 		receive(c);
 	if (c->code < 0)
 		fail(c, EXIT_NOT_KNOWN, "the answer is not one of gRPC");
-	if (!strcmp(c->message, error_text(ERR_NO_SPACE)))
-		fail(c, EXIT_REFUSED,
-		     "the quota is too low: raise it with \"paxos-kv --set quota=SIZE\"");
+}
+
+enum code client_code(const struct client *c)
+{
+	return (enum code)c->code;
+}
+
+bool client_got(const struct client *c, enum error error)
+{
+	return !strcmp(c->message, error_text(error));
+}
+
+void client_fail(const struct client *c, const char *why)
+{
+	if (!why && client_got(c, ERR_NO_SPACE))
+		why = "the quota is too low: raise it with \"paxos-kv --set quota=SIZE\"";
+	if (!why && client_got(c, ERR_USER_EMPTY))
+		why = text_of("the server requires a login: add \"%s root\"",
+			      c->endpoint->user_option);
+	fail(c, c->code == CODE_UNAVAILABLE ? EXIT_NOT_KNOWN : EXIT_REFUSED, why ? : c->message);
+}
+
+const char *client_password(const struct client *c, const char *user)
+{
+	return c->token && !strcmp(user, c->endpoint->user) ? c->password : NULL;
+}
+
+char *quoted(struct bytes b)
+{
+	struct buffer text = { NULL };
+	size_t i;
+
+	buffer_add_text(&text, "\"");
+	for (i = 0; i < MIN(b.length, QUOTED_MAX); i++)
+		if (b.data[i] < ' ' || b.data[i] > '~' || strchr("\"\\", b.data[i]))
+			buffer_print(&text, "\\x%02x", b.data[i]);
+		else
+			buffer_add(&text, &b.data[i], 1);
+	buffer_print(&text, "\"%s%c", i < b.length ? "..." : "", 0);
+	return (char *)text.data;
+}
+
+/* A long import outlasts its token. etcd also ends some tokens at each change of a role. */
+static bool needs_new_token(const struct client *c)
+{
+	return c->token && (client_got(c, ERR_TOKEN) ||
+			    !strcmp(c->message, "etcdserver: revision of auth store is old"));
+}
+
+void *client_try(struct client *c, const char *path, const void *request,
+		 const ProtobufCMessageDescriptor *gives)
+{
+	/* The request may point into the last response. */
+	ProtobufCMessage *last = c->decoded;
+
+	c->decoded = NULL;
+	exchange(c, path, request);
+	if (needs_new_token(c)) {
+		log_in(c);
+		exchange(c, path, request);
+	}
+	protobuf_c_message_free_unpacked(last, NULL);
 	if (c->code)
-		fail(c, c->code == CODE_UNAVAILABLE ? EXIT_NOT_KNOWN : EXIT_REFUSED, c->message);
+		return NULL;
 	protobuf_c_message_free_unpacked(c->decoded, NULL);
 	c->decoded = c->response.length < FRAME_HEAD ? NULL :
 		     protobuf_c_message_unpack(gives, NULL, c->response.length - FRAME_HEAD,
@@ -228,4 +325,14 @@ void *client_call(struct client *c, const char *path, const void *request,
 	if (!c->decoded || !((Kv__HeaderResponse *)c->decoded)->header)
 		fail(c, EXIT_FAILED, "the answer is malformed");
 	return c->decoded;
+}
+
+void *client_call(struct client *c, const char *path, const void *request,
+		  const ProtobufCMessageDescriptor *gives)
+{
+	void *response = client_try(c, path, request, gives);
+
+	if (!response)
+		client_fail(c, NULL);
+	return response;
 }

@@ -4,14 +4,32 @@
 
 #include "net/tls.h"
 #include "net/url.h"
+#include "util/password.h"
 #include "util/wire.h"
+
+#define IMPORT_PATH	"/paxoskv.Admin/Import"
+#define STEP_LEASES	1024
 
 struct endpoint {
 	struct url url;
 	struct tls_files files;
+	const char *user;		/* NULL = no login */
+	const char *password_file;	/* NULL = the terminal */
+	const char *user_option;	/* for advice */
 };
 
 struct client;
+
+struct import {
+	struct client *from, *to;
+	uint64_t id;
+	int64_t revision;
+	int64_t keys;
+	size_t leases;
+	bool logins;			/* the source has them on */
+	Kv__Grant grants[STEP_LEASES];	/* the leases that are not sent yet */
+	size_t n_grants;
+};
 
 /* Any failure ends the process, with the exit status that fits. */
 struct client *client_open(const struct endpoint *e);
@@ -19,8 +37,30 @@ void client_close(struct client *c);
 /* Returns the response, which is valid until the next call. */
 void *client_call(struct client *c, const char *path, const void *request,
 		  const ProtobufCMessageDescriptor *gives);
+/* Returns NULL if the server refuses. The next three functions concern that refusal. */
+void *client_try(struct client *c, const char *path, const void *request,
+		 const ProtobufCMessageDescriptor *gives);
+enum code client_code(const struct client *c);
+bool client_got(const struct client *c, enum error error);
+/* @why is NULL for the server's text. */
+__noreturn void client_fail(const struct client *c, const char *why);
+/* Returns NULL unless the server has taken a login of this user. */
+const char *client_password(const struct client *c, const char *user);
+/* Returns any bytes as a text for a message, from malloc(). */
+char *quoted(struct bytes b);
 /* Says this after the text of each later failure. */
 void client_advise(const char *advice);
+
+/* password.c */
+/* Reads the first line of a file, of "-" for the input, or with NULL from the terminal. */
+char *password_read(const char *path, const char *prompt);
+void password_hash_new(const char *password, char hash[HASH_SIZE]);
+void admin_reset_root(const char *group, const char *password_file);
+
+/* accounts.c */
+/* Sends a step that has one account, and says what the operator must know of that. */
+void import_account(Kv__Import *step, void *import);
+void copy_accounts(struct import *i);
 
 /* admin.c */
 void admin_set(const struct endpoint *to, const Kv__Settings *settings);

@@ -16,6 +16,10 @@ void url_parse(struct url *u, const char *option, const char *text)
 	regmatch_t parts[PARTS], host;
 	regex_t compiled;
 
+	/* U7: the other message would repeat the password. */
+	if (strchr(text, '@'))
+		die(EXIT_FAILED, "invalid %s: a URL takes no login, see --user and --from-user",
+		    option);
 	if (regcomp(&compiled, pattern, REG_EXTENDED))
 		die(EXIT_FAILED, "no memory for a pattern");
 	if (strlen(text) < sizeof(u->host) && !regexec(&compiled, text, PARTS, parts, 0))

@@ -44,6 +44,12 @@ static enum error import_lease(struct store *s, int64_t id, int64_t ttl)
 	return ERR_NONE;
 }
 
+bool import_key_is_valid(const Kv__KeyValue *kv, int64_t revision)
+{
+	return kv->key.len && kv->create_revision >= 1 && kv->create_revision <= kv->mod_revision &&
+	       kv->mod_revision <= revision && kv->version >= 1 && kv->version <= REVISION_MAX;
+}
+
 /* A lease that the import lacks has ended in etcd since the revision, so it ends soon here. */
 static enum error import_key(struct store *s, const Kv__KeyValue *kv)
 {
@@ -54,9 +60,7 @@ static enum error import_key(struct store *s, const Kv__KeyValue *kv)
 	};
 	enum error error;
 
-	if (!r.key.length || r.created < 1 || r.created > r.modified ||
-	    r.modified > s->state.imported || r.version < 1 || r.version > REVISION_MAX ||
-	    key_find(s, r.key))
+	if (!import_key_is_valid(kv, s->state.imported) || key_find(s, r.key))
 		return ERR_BAD_IMPORT;
 	error = r.lease ? import_lease(s, r.lease, TTL_MIN) : ERR_NONE;
 	if (!error && !store_has_room(s, RECORD_COST + kv__key_value__get_packed_size(kv)))

@@ -300,6 +300,7 @@ void pieces_age(struct store *s);
 enum error pieces_add(struct store *s, struct bytes piece, struct buffer *whole);
 
 /* import.c */
+bool import_key_is_valid(const Kv__KeyValue *kv, int64_t revision);
 enum error import_apply(struct store *s, const Kv__Import *request);
 
 /* Returns NULL if the node has had no server, or if its record is retired. */

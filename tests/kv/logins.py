@@ -1,0 +1,557 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The obligations U1 to U8 of Documentation/spec/kv.rst, and the commands that take a login."""
+
+import base64
+import concurrent.futures
+import pathlib
+import shutil
+import ssl
+import subprocess
+import tempfile
+import time
+
+import grpc
+
+import ktap
+from gateway import PATHS, PATIENCE, Gateway, Refused
+from ktap import wait_for
+from rpc import Rpc, methods, refusal
+from servers import Etcd, Group, ask, certify, etcdctl_line, events, output, ports, refuses
+
+ALL = {"key": b"\0", "range_end": b"\0"}
+APP = {"key": b"app/", "range_end": b"app0"}
+READ, WRITE, BOTH = range(3)
+DENIED = 7, "etcdserver: permission denied"
+NO_NAME = 3, "etcdserver: user name is empty"
+BAD_TOKEN = 16, "etcdserver: invalid auth token"
+BAD_LOGIN = 3, "etcdserver: authentication failed, invalid user ID or password"
+# Hashes of "secret", with the lowest and the highest cost.
+QUICK = base64.b64encode(b"$2b$04$2cs/5B5uYxfS6nkhFJ6uwu6o2OEjznRUr2GfdaafWvUpYaU4pJoaW")
+SLOW = base64.b64encode(b"$2b$14$id5zRbOjZwwx.IioexMohulTL.KlIQ0H08rT/XtDN2CUHDwqbrPQi")
+
+
+def add_user(root, name, *rights, **fields):
+    """The user gets a role of its own name."""
+    root.call("RoleAdd", name=name)
+    for kind, span in rights:
+        root.call("RoleGrantPermission", name=name, perm=span | {"permType": kind})
+    root.call("UserAdd", name=name, **(fields or {"hashedPassword": QUICK}))
+    root.call("UserGrantRole", user=name, role=name)
+
+
+def token(server, name, password="secret"):
+    return ask(server, "Authenticate", name=name, password=password)["token"]
+
+
+def login(server, name, password="secret"):
+    return Rpc(server.url, token=token(server, name, password))
+
+
+def enable(server, **fields):
+    """Switch logins on, with the users root and app. Returns a client for root."""
+    client = Rpc(server.url)
+    add_user(client, "root", **fields)
+    add_user(client, "app", (BOTH, APP), **fields)
+    client.call("AuthEnable")
+    client.token = token(client, "root")
+    return client
+
+
+def outcome(function, *arguments, **fields):
+    """Return the code and the text of a refusal, or None."""
+    try:
+        function(*arguments, **fields)
+    except Refused as error:
+        return error.args
+    return None
+
+
+def put(key, **fields):
+    return {"request_put": {"key": key, **fields}}
+
+
+def behind(group, meanwhile, *requests):
+    """Node 3 misses the first function. It gets the others before it can catch up."""
+    group.depose(3)
+    group.cut(3)
+    result = meanwhile()
+    with concurrent.futures.ThreadPoolExecutor(len(requests)) as pool:
+        answers = [pool.submit(request, result) for request in requests]
+        time.sleep(0.7)
+        group.heal(3)
+        return [answer.result() for answer in answers]
+
+
+def u1_write_is_checked_where_it_is_applied():
+    with Group() as group:
+        root = enable(group[1])
+        app = login(group[3], "app")
+        app.call("Put", key=b"app/a")
+        assert behind(group, lambda: root.call("RoleRevokePermission", role="app", **APP),
+                      lambda _: outcome(app.call, "Put", key=b"app/b")) == [DENIED]
+        for server in group.servers:
+            assert ask(Rpc(server.url, token=root.token), "Range", **ALL)["count"] == 1
+
+
+def u1_accounts_and_tokens_outlast_restarts_and_snapshots():
+    with Group() as group:
+        group[1].rpc = root = enable(group[1])
+        app = token(group[2], "app")
+        group[2].stop()
+        group[2].start()
+        group[3].stop()
+        shutil.rmtree(group[3].data)
+        group.trim(1, 2, 3)
+        group[3].start()
+        assert "loaded the snapshot" in group[3].said()
+        for server in group[2], group[3]:
+            assert (Rpc(server.url, token=root.token).call("AuthStatus")["authRevision"] ==
+                    root.call("AuthStatus")["authRevision"] > 1)
+            Rpc(server.url, token=app).call("Put", key=b"app/a")
+            refuses(*DENIED, login(server, "app").call, "Put", key=b"a")
+            refuses(*NO_NAME, server.call, "Range", key=b"app/a")
+
+
+def u2_read_is_checked_after_its_barrier():
+    with Group() as group:
+        root = enable(group[1])
+        app = login(group[3], "app")
+        app.call("Range", **APP)
+        assert behind(group, lambda: root.call("UserRevokeRole", name="app", role="app"),
+                      lambda _: outcome(app.call, "Range", **APP)) == [DENIED]
+
+
+def u2_server_catches_up_with_a_token():
+    def new_user():
+        add_user(root, "new", (BOTH, APP))
+        return token(group[1], "new")
+
+    def first_user():
+        nonlocal root
+        root = enable(group[1])
+        return token(group[1], "app")
+
+    def watch(token):
+        stream = Rpc(group[3].url, token=token).watch(**APP)
+        stream.send(create_request={"key": b"other"})
+        assert ["canceled" in stream.next() for _ in range(2)] == [False, True]
+        root.call("Put", key=b"app/w")
+        return events(stream, 1)
+
+    def caller(method, **fields):
+        return lambda token: Rpc(group[3].url, token=token).call(method, **APP | fields)
+
+    with Group() as group:
+        root = None
+        for change in first_user, new_user:
+            assert all(behind(group, change, watch, caller("DeleteRange"),
+                              caller("Range", serializable=True)))
+
+
+def u3_each_method_has_its_right():
+    anybody = {"Authenticate", "Status", "MemberList", "LeaseGrant", "LeaseRevoke", "LeaseLeases",
+               "LeaseKeepAlive", "LeaseTimeToLive", "Alarm", "Watch"}
+    key = {"key": b"a"}
+    fields = {"Range": key, "Put": key, "DeleteRange": key, "Unlock": key,
+              "Txn": {"compare": [key]}}
+    fields["Resign"] = fields["Proclaim"] = {"leader": key | {"rev": 1, "lease": 1}}
+
+    def refusal_of(client, method, **fields):
+        if isinstance(client, Rpc):
+            return outcome(lambda: client.listen(method, **fields).next())
+        return outcome(client.call, method, **fields)
+
+    def ours(client, path):
+        try:
+            client.channel.unary_unary("/paxoskv.Admin/" + path)(
+                b"\x10\1", PATIENCE, client.login())
+        except grpc.RpcError as error:
+            return refusal(error).args
+
+    with Group(1) as group:
+        server = group[1]
+        root = enable(server)
+        app = token(server, "app")
+        checked = 0
+        for (code, text), shown in (NO_NAME, None), (DENIED, app), (BAD_TOKEN, "x" + app):
+            rpc, gateway = Rpc(server.url, token=shown), Gateway(server.url, token=shown)
+            for method in methods().keys() - anybody - ({"Compact"} if shown == app else set()):
+                # As in etcd, Lock and Election give the code Unknown.
+                wanted = code if "etcdserverpb" in methods()[method][0] else 2, text
+                for client in [rpc] + [gateway] * (method in PATHS):
+                    got = refusal_of(client, method, **fields.get(method, {}))
+                    assert got == wanted or got and got[0] == 12, (method, got)
+                    checked += got == wanted
+            for path in "Set", "Show", "Import":
+                assert ours(rpc, path) == (code, text), path
+            for client in rpc, gateway:
+                refuses(code, text, client.call, "Alarm", action=1, alarm=1)
+            assert text in rpc.watch(key=b"a").next()["cancel_reason"]
+            assert text in gateway.watch(key=b"a").next()["cancel_reason"]
+        assert checked > 3 * 2 * 25
+        assert server.refusals().keys() == {"right"}
+
+        for client in server.rpc, Gateway(server.url):
+            lease = {"ID": client.call("LeaseGrant", TTL=60)["ID"]}
+            for method in "Status", "MemberList", "LeaseLeases", "Alarm":
+                client.call(method)
+            for method in "LeaseKeepAlive", "LeaseTimeToLive", "LeaseRevoke":
+                assert not refusal_of(client, method, **lease)
+        for path in "/health", "/readyz", "/livez", "/version", "/metrics":
+            assert Gateway(server.url).request(path)[0] == 200
+        app = Rpc(server.url, token=app)
+        app.call("Compact", revision=1)
+        assert app.call("UserGet", name="app")["roles"] == ["app"]
+        assert app.call("RoleGet", role="app")["perm"] == [APP | {"permType": "READWRITE"}]
+        refuses(*DENIED, app.call, "RoleGet", role="root")
+        assert "revision" in root.call("AuthStatus")["header"]
+        assert "is healthy" in subprocess.run(
+            etcdctl_line(server.url, "--user=app:secret", "endpoint", "health"), text=True,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=PATIENCE).stdout
+
+
+def u4_each_key_needs_its_right():
+    with Group(1) as group:
+        root = enable(group[1])
+        root.call("RoleGrantPermission", name="app", perm={"key": b"in", "permType": WRITE})
+        root.call("RoleGrantPermission", name="app", perm={"key": b"out", "permType": READ})
+        add_user(root, "more", (READ, {"key": b"app0", "range_end": b"aq"}))
+        root.call("UserGrantRole", user="app", role="more")
+        for number, key in enumerate((b"app/a", b"in", b"out"), 1):
+            root.call("LeaseGrant", ID=number, TTL=600)
+            root.call("Put", key=key, lease=number)
+        before = root.call("Range", **ALL)
+        app = Gateway(group[1].url, token=token(group[1], "app"))
+        bad = [{"request_range": span} for span in (
+            {"key": b"in"}, APP | {"range_end": b"\0"}, APP | {"range_end": b"aq\0"},
+            {"key": b"app", "range_end": b"app0"}, {"key": b"out", "range_end": b"out\0\0"})]
+        bad += [put(b"out"), put(b"in", prev_kv=True), put(b"app/b", lease=3)]
+        bad += [{"request_delete_range": span} for span in (
+            {"key": b"out"}, {"key": b"in", "prev_kv": True}, APP | {"range_end": b"\0"},
+            APP | {"range_end": b"aq"})]
+        for operation in bad:
+            (kind, fields), = operation.items()
+            refuses(*DENIED, app.call, kind[8:].title().replace("_", ""), **fields)
+            for branch in "success", "failure":
+                txn = {branch: [{"request_range": APP}, operation]}
+                refuses(*DENIED, app.call, "Txn", **txn)
+                refuses(*DENIED, app.call, "Txn", failure=[{"request_txn": txn}])
+            if kind == "request_range":
+                refuses(*DENIED, app.call, "Txn", compare=[fields])
+                refuses(*DENIED, app.call, "Txn", success=[{"request_txn": {"compare": [fields]}}])
+                assert DENIED[1] in app.watch(**fields).next()["cancel_reason"]
+        refuses(*DENIED, app.call, "LeaseTimeToLive", ID=2, keys=True)
+        for method in "LeaseRevoke", "LeaseKeepAlive":
+            refuses(*DENIED, app.call, method, ID=3)
+            refuses(*NO_NAME, Gateway(group[1].url).call, method, ID=3)
+        # Without the right to write, a reader of the candidates gets no key among them.
+        for method in "Lock", "Campaign":
+            for name in b"in", b"app1":
+                refuses(2, DENIED[1], app.call, method, name=name, lease=1)
+        assert root.call("Range", **ALL) == before
+
+        assert app.call("Range", key=b"app/", range_end=b"aq")["count"] == 1
+        assert app.call("Range", key=b"out", range_end=b"out\0")["count"] == 1
+        assert app.call("LeaseTimeToLive", ID=3, keys=True)["keys"] == [b"out"]
+        app.call("Txn", compare=[{"key": b"out"}], failure=[put(b"in", lease=1)])
+        app.call("Unlock", key=app.call("Lock", name=b"app/lock", lease=1)["key"])
+        app.call("LeaseKeepAlive", ID=1)
+        app.call("LeaseRevoke", ID=1)
+
+
+def u5_watch_ends_with_its_right():
+    with Group(1) as group:
+        server = group[1]
+        early = server.rpc.watch(**APP)
+        early.next()
+        root = enable(server)
+        refuses(*NO_NAME, early.next)
+        root.call("RoleGrantPermission", name="app", perm={"key": b"b"})
+        app = login(server, "app")
+        stream, json = app.watch(**APP), Gateway(server.url, token=app.token).watch(**APP)
+        stream.send(create_request={"key": b"b"})
+        assert all(each.next()["created"] for each in (stream, stream, json))
+        root.call("RoleRevokePermission", role="app", **APP)
+        root.call("Put", key=b"app/a")
+        root.call("Put", key=b"b")
+        for answer in stream.next(), json.next():
+            assert answer["canceled"] and DENIED[1] in answer["cancel_reason"], answer
+        assert json.next() is None and events(stream, 1)[0]["kv"]["key"] == b"b"
+        root.call("UserChangePassword", name="app", hashedPassword=QUICK)
+        refuses(*BAD_TOKEN, stream.next)
+
+
+def u5_watch_that_is_behind_gets_no_later_event():
+    with Group(1, log_size="64M") as group:
+        root = enable(group[1])
+        stream = login(group[1], "app").watch(read=False, start_revision=1, **APP)
+        for _ in range(24):
+            last = root.call("Put", key=b"app/a", value=bytes(1 << 20))["header"]["revision"]
+        root.call("UserRevokeRole", name="app", role="app")
+        root.call("Put", key=b"app/late")
+        stream.listen()
+        try:
+            while "canceled" not in (answer := stream.next()):
+                assert all(event["kv"]["mod_revision"] <= last
+                           for event in answer.get("events", []))
+        except Refused:
+            pass
+
+
+def u6_token_is_signed_and_expires():
+    with Group(2, start=False) as group:
+        group[1].start(ready=False)
+        group[2].start("--token-ttl", "4")
+        enable(group[1])
+        good = token(group[1], "app")
+        raw = base64.urlsafe_b64decode(good + "==")
+        changed = [raw[:i] + bytes([raw[i] ^ 1]) + raw[i + 1:] for i in range(len(raw))]
+        for forged in *changed, raw[:-3] + b"root", raw[:40], raw + bytes(300):
+            client = Gateway(group[2].url, token=base64.urlsafe_b64encode(forged).rstrip(b"="))
+            refuses(*BAD_TOKEN, client.call, "Range", **APP)
+        short = Rpc(group[1].url, token=token(group[2], "app"))
+        stream = short.watch(**APP)
+        assert "canceled" not in stream.next()
+        assert wait_for(lambda: outcome(short.call, "Range", **APP)) == BAD_TOKEN
+        Rpc(group[2].url, token=good).call("Put", key=b"app/a")
+        assert events(stream, 1)
+
+
+def u6_token_ends_with_its_user_or_password():
+    def return_of_the_name():
+        root.call("UserDelete", name="app")
+        root.call("UserAdd", name="app", hashedPassword=QUICK)
+        root.call("UserGrantRole", user="app", role="app")
+
+    def off_and_on():
+        root.call("AuthDisable")
+        app.call("Put", key=b"other")
+        root.call("AuthEnable")
+
+    with Group(1) as group:
+        root = enable(group[1])
+        for change in (lambda: root.call("UserChangePassword", name="app", password="secret"),
+                       return_of_the_name, off_and_on):
+            app = login(group[1], "app")
+            add_user(root, change.__name__)
+            app.call("Put", key=b"app/a")
+            change()
+            for method in "Put", "Range":
+                refuses(*BAD_TOKEN, app.call, method, key=b"app/a")
+        refuses(*BAD_TOKEN, root.call, "UserList")
+
+
+def u6_password_changes_while_it_is_checked():
+    with Group(1) as group:
+        root = enable(group[1])
+        add_user(root, "slow", hashedPassword=SLOW)
+        logins = [group[1].rpc.listen("Authenticate", name="slow", password="secret")
+                  for _ in range(2)]
+        first = Rpc(group[1].url, token=logins[0].next()["token"])
+        root.call("UserChangePassword", name="slow", hashedPassword=QUICK)
+        refuses(*BAD_TOKEN, first.call, "UserGet", name="slow")
+        assert outcome(lambda: Rpc(group[1].url, token=logins[1].next()["token"]).call(
+            "UserGet", name="slow")) in (BAD_LOGIN, BAD_TOKEN)
+
+
+def u7_no_password_is_kept():
+    words = [f"open-sesame-{i}" for i in range(4)]
+    with Group(1) as group:
+        server = group[1]
+        root = enable(server)
+        add_user(root, "new", password=words[0])
+        root.call("UserChangePassword", name="new", password=words[1])
+        assert token(server, "new", words[1])
+        said = [refuses(*BAD_LOGIN, token, server, "new", words[0]).text,
+                refuses(*BAD_LOGIN, token, server, words[2], words[2]).text,
+                server.tool("--show", "--user", f"root:{words[3]}", status=1),
+                server.tool("--show", "--user", "root", "--password", words[3], status=1),
+                server.tool("--show", f"--pass-word={words[3]}", status=1),
+                server.tool("--import", f"http://root:{words[3]}@127.0.0.1:1", status=1)]
+        assert server.refusals() == {"password": 2}
+        log = group.ctl(1, "log", "show", "demo").stdout
+        server.stop()
+        for kept in log, server.file.read_bytes():
+            assert b"$2b$10$" in kept and b"open-sesame" not in kept
+        assert "open-sesame" not in server.said() + "".join(said)
+
+
+def u7_user_without_a_password_cannot_log_in():
+    with Group(1) as group:
+        root = enable(group[1])
+        add_user(root, "none", password="secret", options={"no_password": True})
+        add_user(root, "empty", password="")
+        root.call("UserChangePassword", name="none", password="secret")
+        for name in "none", "empty":
+            for password in "", "secret":
+                assert "authentication failed" in refuses(
+                    (2, 3), None, token, group[1], name, password).text
+        for fields in ({"name": "root\0x", "password": "secret"},
+                       {"name": "root", "password": "secret\0x"}):
+            for client in root, Gateway(group[1].url):
+                assert "zero byte" in refuses(3, None, client.call, "Authenticate", **fields).text
+        for fields in ({"name": "n" * 256}, {"name": "a", "password": "p" * 73},
+                       {"name": "a", "hashedPassword": "*"},
+                       {"name": "a", "hashedPassword": base64.b64encode(b"$2b$31$" + b"a" * 53)}):
+            assert "paxos-kv: " in refuses(3, None, root.call, "UserAdd", **fields).text
+        json = Gateway(group[1].url, token=root.token)
+        json.call("UserAdd", name='é"\n', password="ü" * 36)
+        assert 'é"\n' in json.call("UserList")["users"] and token(group[1], 'é"\n', "ü" * 36)
+
+
+def u7_burst_of_logins_stops_no_renewal():
+    with Group(1) as group:
+        server = group[1]
+        add_user(enable(server), "slow", hashedPassword=SLOW)
+        server.call("LeaseGrant", ID=1, TTL=600)
+        path, request, _ = methods()["Authenticate"]
+        crowd = Rpc(server.url).channel
+        body = request(name="slow", password="secret").SerializeToString()
+        logins = [crowd.unary_unary(path).future(body) for _ in range(300)]
+        wait_for(lambda: any(each.done() and each.code() == grpc.StatusCode.RESOURCE_EXHAUSTED
+                             for each in logins))
+        renewals = server.rpc.stream("LeaseKeepAlive")
+        for _ in range(50):
+            renewals.send(ID=1)
+            assert renewals.next()["TTL"] == 600
+        assert sum(not each.done() for each in logins) > 230
+        assert server.refusals().keys() == {"logins"}
+        crowd.close()
+        wait_for(lambda: not outcome(token, server, "app"))
+
+
+def u8_accounts_wait_for_all_servers():
+    with Group(2, start=False) as group:
+        server = group[1]
+        server.start()
+        # The entry with which a server of format 1 at node 2 tells its name.
+        group.ctl(1, "log", "append", "demo", "topic", "kv", "-", input=b"\1\0\2R\5\x12\1a\x18\1\n")
+        for method in "UserAdd", "RoleAdd":
+            assert "node 2" in refuses(9, None, server.call, method, name="root").text
+        assert "users" not in server.call("UserList")
+        refuses(9, "etcdserver: root user does not exist", server.call, "AuthEnable")
+        server.call("AuthDisable")
+        group[2].start()
+        enable(server)
+        refuses(*NO_NAME, group[2].call, "Range", **ALL)
+
+
+def u8_host_resets_the_password_of_root():
+    with Group(2) as group:
+        root = enable(group[1])
+        line = ["paxos-kv", "--reset-root", "demo", "--password-file", "-"]
+        for password, status in ("", 1), ("p" * 73, 1), ("new one\n", 0):
+            done = subprocess.run(line, env=group.env(2), input=password, text=True,
+                                  capture_output=True, timeout=PATIENCE)
+            assert done.returncode == status, done
+        refuses(*BAD_LOGIN, token, group[1], "root")
+        refuses(*BAD_TOKEN, root.call, "UserList")
+        assert login(group[1], "root", "new one").call("UserList")["users"] == ["app", "root"]
+
+
+def certificate_names_its_user():
+    with tempfile.TemporaryDirectory() as home, Group(1, start=False) as group:
+        home, server, url = pathlib.Path(home), group[1], f"https://127.0.0.1:{next(ports)}"
+        certify(home, "ca")
+        for name in "server", "root", "app", "stranger":
+            certify(home, name, "ca")
+
+        def files(name):
+            return ["--ca", home / "ca.pem", "--cert", home / f"{name}.pem",
+                    "--key", home / f"{name}.key"]
+
+        def clients(name, token=None):
+            context = ssl.create_default_context(cafile=home / "ca.pem")
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+            context.load_cert_chain(home / f"{name}.pem", home / f"{name}.key")
+            return Gateway(url, context, token=token), Rpc(url, grpc.ssl_channel_credentials(*(
+                (home / file).read_bytes() for file in ("ca.pem", f"{name}.key", f"{name}.pem"))),
+                token)
+
+        server.start("--listen", url, *files("server"))
+        early = clients("app")[1].watch(**APP)
+        early.next()
+        root = enable(server)
+        for client in clients("app"):
+            client.call("Put", key=b"app/a")
+            refuses(*DENIED, client.call, "Put", key=b"a")
+        assert len(events(early, 2)) == 2
+        for client in clients("stranger"):
+            refuses(*DENIED, client.call, "Range", **APP)
+            refuses(*DENIED, client.call, "Compact", revision=1)
+        for client in clients("app", root.token):
+            client.call("Put", key=b"a")
+        for client in clients("root", "bad"):
+            refuses(*BAD_TOKEN, client.call, "Put", key=b"a")
+        assert "quota" in server.tool("--show", "--endpoint", url, *files("root"))
+
+
+def run_tool(server, *words, input="secret\n", status=0):
+    done = subprocess.run(server.tool_line(*words), input=input, capture_output=True, text=True,
+                          timeout=PATIENCE)
+    assert done.returncode == status, done
+    return done.stdout + done.stderr
+
+
+def commands_take_a_login():
+    with Group(1) as group:
+        server, as_root = group[1], ("--user", "root", "--password-file", "-")
+        assert "quota" in run_tool(server, "--show", *as_root)
+        enable(server)
+        assert "--user" in server.tool("--show", status=2)
+        assert "denied" in run_tool(server, "--show", "--user", "app", *as_root[2:], status=2)
+        assert BAD_LOGIN[1] in run_tool(server, "--show", *as_root, input="wrong", status=2)
+        file = server.data.with_suffix(".password")
+        file.write_text("secret")
+        server.tool("--set", "history=7", "--user", "root", "--password-file", file)
+        assert "history 7" in run_tool(server, "--show", *as_root)
+
+
+def accounts(root):
+    return [(name, root.call(f"{kind}Get", **{field: name}).get(content))
+            for kind, field, content in (("User", "name", "roles"), ("Role", "role", "perm"))
+            for name in root.call(f"{kind}List").get(f"{kind.lower()}s", [])]
+
+
+def import_copies_the_accounts_of_etcd():
+    with Etcd(None, "--bcrypt-cost=4", "--max-request-bytes=4000000") as etcd, Group(1) as group:
+        old, server = enable(etcd, password="secret"), group[1]
+        line = "--import", etcd.url, "--from-user", "root", "--from-password-file", "-"
+        old.call("LeaseGrant", ID=1, TTL=600)
+        old.call("Put", key=b"app/a", lease=1)
+        old.call("Put", key=b"big\n", value=bytes(3 << 20))
+        assert "--from-user" in server.tool(*line[:2], status=2)
+        assert 'key "big\\x0a"' in run_tool(server, *line, status=2)
+        server.tool("--drop-import")
+        assert not accounts(server.rpc)
+        old.call("DeleteRange", key=b"big\n")
+        said = run_tool(server, *line)
+        assert 'user "app" needs a new password' in said and '"root" needs' not in said, said
+        assert "whole TTL" in said and "logins are on" in said, said
+        refuses(*NO_NAME, server.call, "Range", **ALL)
+        root = login(server, "root")
+        assert accounts(root) == accounts(old)
+        refuses(*BAD_LOGIN, token, server, "app")
+        output(etcdctl_line(server.url, "--user=root:secret", "user", "passwd", "app",
+                            "--interactive=false"), input="new\n")
+        assert login(server, "app", "new").call("Range", **APP)["count"] == 1
+
+
+def import_of_a_file_keeps_passwords_and_no_token():
+    with Group(1) as first, Group(1) as second:
+        old = enable(first[1])
+        old.call("Put", key=b"app/a")
+        before = accounts(old)
+        first[1].stop()
+        second[1].call("RoleAdd", name="root")
+        said = run_tool(second[1], "--import", first[1].file)
+        assert 'role "root" exists' in said and "new password" not in said, said
+        assert accounts(login(second[1], "root")) == before
+        assert login(second[1], "app").call("Range", **APP)["count"] == 1
+        refuses(*BAD_TOKEN, Rpc(second[1].url, token=old.token).call, "Range", **APP)
+
+
+ktap.run([function for name, function in list(globals().items())
+          if name[0] == "u" and name[1].isdigit()] +
+         [certificate_names_its_user, commands_take_a_login, import_copies_the_accounts_of_etcd,
+          import_of_a_file_keeps_passwords_and_no_token])

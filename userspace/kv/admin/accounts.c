@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The users and roles of an import. */
+#include <stdlib.h>
+
+#include "client.h"
+#include "store/store.h"
+
+#define AUTH	"/etcdserverpb.Auth/"
+
+static bool exists(struct client *to, const Kv__Account *a, bool is_user)
+{
+	Kv__RoleName role = KV__ROLE_NAME__INIT;
+	Kv__Named user = KV__NAMED__INIT;
+
+	role.role = a->name;
+	user.name = a->name;
+	if (is_user ? client_try(to, AUTH "UserGet", &user, &kv__roles_response__descriptor) :
+		      client_try(to, AUTH "RoleGet", &role, &kv__rights_response__descriptor))
+		return true;
+	/* Release 0.3 would take the step, and ignore its account. */
+	if (client_code(to) == CODE_UNIMPLEMENTED)
+		client_fail(to, "the server knows no users and roles: upgrade it");
+	if (!client_got(to, is_user ? ERR_NO_USER : ERR_NO_ROLE))
+		client_fail(to, NULL);
+	return false;
+}
+
+void import_account(Kv__Import *step, void *import)
+{
+	const Kv__Account *a = step->n_users ? step->users[0] : step->roles[0];
+	const char *kind = step->n_users ? "user" : "role";
+	char *name = quoted(text_bytes(a->name));
+	const struct import *i = import;
+
+	step->id = i->id;
+	if (exists(i->to, a, step->n_users)) {
+		say("the %s %s exists already, and stays as it is", kind, name);
+	} else if (!client_try(i->to, IMPORT_PATH, step, &kv__header_response__descriptor)) {
+		say("cannot import the %s %s", kind, name);
+		client_fail(i->to, NULL);
+	} else if (step->n_users && !*a->hash && !a->no_password) {
+		say("the user %s needs a new password, or a certificate: see \"%s\"", name,
+		    strcmp(a->name, ROOT) ? "etcdctl user passwd" : "paxos-kv --reset-root");
+	}
+	free(name);
+}
+
+static void send_account(struct import *i, Kv__Account *a, bool is_user)
+{
+	Kv__Import step = KV__IMPORT__INIT;
+
+	step.step = KV__IMPORT__STEP__ADD;
+	step.users = &a;
+	step.roles = &a;
+	step.n_users = is_user;
+	step.n_roles = !is_user;
+	import_account(&step, i);
+}
+
+static void copy_role(struct import *i, char *name)
+{
+	Kv__RoleName ask = KV__ROLE_NAME__INIT;
+	Kv__Account role = KV__ACCOUNT__INIT;
+	const Kv__RightsResponse *r;
+
+	ask.role = name;
+	r = client_call(i->from, AUTH "RoleGet", &ask, &kv__rights_response__descriptor);
+	role.name = name;
+	role.rights = r->perm;
+	role.n_rights = r->n_perm;
+	send_account(i, &role, false);
+}
+
+/* etcd gives no hashes, so only the password of this command's own login is known. */
+static void copy_user(struct import *i, char *name)
+{
+	const char *password = client_password(i->from, name);
+	Kv__Account user = KV__ACCOUNT__INIT;
+	Kv__Named ask = KV__NAMED__INIT;
+	const Kv__RolesResponse *r;
+	char hash[HASH_SIZE] = "";
+
+	ask.name = name;
+	r = client_call(i->from, AUTH "UserGet", &ask, &kv__roles_response__descriptor);
+	if (password)
+		password_hash_new(password, hash);
+	user.name = name;
+	user.roles = r->roles;
+	user.n_roles = r->n_roles;
+	user.hash = hash;
+	send_account(i, &user, true);
+}
+
+/* AuthStatus is missing before etcd 3.5. */
+static bool has_logins(struct client *c)
+{
+	const Kv__Login nobody = KV__LOGIN__INIT;
+
+	if (client_try(c, AUTH "Authenticate", &nobody, &kv__login_response__descriptor) ||
+	    client_got(c, ERR_LOGIN))
+		return true;
+	if (!client_got(c, ERR_LOGINS_OFF))
+		client_fail(c, NULL);
+	return false;
+}
+
+void copy_accounts(struct import *i)
+{
+	const Kv__Empty nothing = KV__EMPTY__INIT;
+	struct arena arena = { NULL };
+	const Kv__RolesResponse *roles;
+	const Kv__UsersResponse *users;
+	size_t n;
+
+	roles = client_try(i->from, AUTH "RoleList", &nothing, &kv__roles_response__descriptor);
+	if (!roles && client_got(i->from, ERR_DENIED))
+		return say("warning: the login lacks the role root, so no users and roles are copied");
+	if (!roles && client_code(i->from) == CODE_UNIMPLEMENTED)
+		return;
+	if (!roles)
+		client_fail(i->from, NULL);
+	roles = wire_copy(&arena, &roles->base);
+	users = wire_copy(&arena, client_call(i->from, AUTH "UserList", &nothing,
+					      &kv__users_response__descriptor));
+	for (n = 0; n < roles->n_roles; n++)
+		copy_role(i, roles->roles[n]);
+	for (n = 0; n < users->n_users; n++)
+		copy_user(i, users->users[n]);
+	i->logins = users->n_users && has_logins(i->from);
+	arena_free(&arena);
+}

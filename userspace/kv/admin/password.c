@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Passwords for the commands, which never come from the command line (U7), and root's new one. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "client.h"
+#include "server/server.h"
+
+/* The name of the file stays out of the messages, since it may be a password by mistake. */
+static char *first_line(const char *path)
+{
+	FILE *file = strcmp(path, "-") ? fopen(path, "re") : stdin;
+	char *line = NULL;
+	size_t room = 0;
+	ssize_t length = file ? getline(&line, &room, file) : -1;
+
+	if (!file || ferror(file))
+		die(EXIT_FAILED, "cannot read the file with the password: %m");
+	if (file != stdin)
+		fclose(file);
+	if (length > 0 && line[length - 1] == '\n')
+		line[--length] = '\0';
+	if (length <= 0 || strlen(line) != (size_t)length)
+		die(EXIT_FAILED, "invalid file with a password: expected it as the first line");
+	return line;
+}
+
+char *password_read(const char *path, const char *prompt)
+{
+	const char *typed;
+
+	if (path)
+		return first_line(path);
+	if (!isatty(STDIN_FILENO))
+		die(EXIT_FAILED, "no terminal to ask for a password: name a file, see paxos-kv --help");
+	typed = getpass(prompt);
+	if (!typed || !*typed)
+		die(EXIT_FAILED, "the password is empty");
+	return text_of("%s", typed);
+}
+
+void password_hash_new(const char *password, char hash[HASH_SIZE])
+{
+	if (!password_hash(password, "", hash))
+		die(EXIT_FAILED, "libcrypt of this host refuses bcrypt");
+}
+
+static void hash_new_password(const char *path, char hash[HASH_SIZE])
+{
+	char *password = password_read(path, "New password of root: ");
+	char *again = path ? NULL : password_read(NULL, "Again: ");
+
+	if (again && strcmp(password, again))
+		die(EXIT_FAILED, "the two passwords differ");
+	if (strlen(password) > PASSWORD_MAX)
+		die(EXIT_FAILED, "the password has more than %d bytes", PASSWORD_MAX);
+	password_hash_new(password, hash);
+	free(password);
+	free(again);
+}
+
+/* U8: the entry goes around the servers, as any writer of the group can send it. */
+void admin_reset_root(const char *group, const char *password_file)
+{
+	Kv__LoginChange change = KV__LOGIN_CHANGE__INIT;
+	struct paxosnl_info info = { .size = sizeof(info) };
+	Kv__Caller caller = KV__CALLER__INIT;
+	Kv__Entry entry = KV__ENTRY__INIT;
+	struct buffer value = { NULL };
+	enum paxosnl_status status;
+	struct paxosnl_log *log;
+	char hash[HASH_SIZE];
+
+	status = paxosnl_log_open(&log, group) ? : paxosnl_log_info(log, &info);
+	if (!status) {
+		hash_new_password(password_file, hash);
+		change.action = KV__LOGIN_CHANGE__ACTION__RESET;
+		change.user = (char *)ROOT;
+		change.hash = hash;
+		caller.is_server = true;
+		entry.is_case = KV__ENTRY__IS_LOGINS;
+		entry.logins = &change;
+		entry.caller = &caller;
+		buffer_print(&value, "%c%c%c", (int)entry_format(&entry), VALUE_WHOLE,
+			     (int)info.node);
+		wire_pack(&value, &entry);
+		status = paxosnl_log_append(log, TOPIC, value.data, value.length, NULL);
+	}
+	if (status)
+		die(MIN((int)status, EXIT_NOT_KNOWN), "%s: %s", group, paxosnl_log_error(log));
+	printf("if the store has the user root, it now has this password\n");
+	buffer_free(&value);
+	paxosnl_log_close(log);
+}
