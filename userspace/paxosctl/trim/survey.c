@@ -54,15 +54,15 @@ void survey_ask(struct survey *sv, uint64_t whom, bool insists)
 }
 
 /* Voters that cannot be read never have enough copies. */
-static struct trim_voters survey_pending(struct store *st)
+static struct trim_voters survey_pending(struct store *st, const struct paxosnl_group *g)
 {
 	const struct paxos_base_change *change;
 	struct paxos_wire_change next;
 	struct paxos_base base;
 
-	if (!st->group.next_membership)
+	if (!g->next_membership)
 		return (struct trim_voters){ 0 };
-	if (base_get(st->nl, st->name, st->group.prefix, &base))
+	if (base_get(st->nl, st->name, g->prefix, &base))
 		return (struct trim_voters){ UINT64_MAX };
 	change = &base.change[PAXOS_BASE_PENDING];
 	if (!change->instance)
@@ -85,16 +85,20 @@ static bool survey_trusts(const struct survey *sv, uint32_t i)
 /* Put the answers into the form of the rule. @own and @live are this node's copy and activity. */
 struct trim_members survey_members(const struct survey *sv, uint64_t own, bool live)
 {
-	const struct paxosnl_group *g = &sv->st->group;
-	const uint32_t self = g->node - 1;
+	const uint32_t self = sv->st->group.node - 1;
 	struct trim_members m = {
 		sv->voters, sv->up & ~sv->leaving & ~sv->failed, sv->asked, sv->answered,
-		.present = { sv->voters | (uint64_t)(g->role == PAXOS_ROLE_VOTER) << self,
-			     g->quorum_2 },
-		.pending = survey_pending(sv->st), .live = (uint64_t)live << self,
+		.present = { UINT64_MAX }, .live = (uint64_t)live << self,
 	};
+	struct paxosnl_group g;
 	uint32_t i;
 
+	/* The helper reads its group through a channel, which tells no membership. */
+	if (!paxosnl_group_get(sv->st->nl, sv->st->name, &g)) {
+		m.present.nodes = sv->voters | (uint64_t)(g.role == PAXOS_ROLE_VOTER) << self;
+		m.present.quorum_2 = g.quorum_2;
+		m.pending = survey_pending(sv->st, &g);
+	}
 	m.copy[self] = own;
 	for_each_index(i, m.answered) {
 		const struct holdings *h = &sv->reply[i].has;
