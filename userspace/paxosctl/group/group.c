@@ -283,6 +283,9 @@ static const struct command commands[] = {
 	  "                      [ dev NAME | nodev ] [ force ]\n"
 	  "       log-size: the journal grows if it is too short. It never shrinks.\n"
 	  "       local: do not remove the old address from this host until the command ends." },
+	{ "enlarge", group_enlarge,
+	  "enlarge NAME log-size N\n"
+	  "       Like \"group set\", but only for a log of the default size, and if there is room." },
 	{ "init", group_init, "init NAME [ alone ] [ timeout MS ]" },
 	{ "health", group_health,
 	  "health [ NAME ]\n"

@@ -30,6 +30,10 @@ uint64_t group_silent_voters(struct ctl *ctl, const char *name);
 void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
 		 const struct group_missing *missing);
 
+/* enlarge.c */
+
+int group_enlarge(struct ctl *ctl, int argc, char **argv);
+
 /* init.c */
 
 int group_init(struct ctl *ctl, int argc, char **argv);
