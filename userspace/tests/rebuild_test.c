@@ -73,6 +73,28 @@ static void recovery_and_catching_up_are_no_writes(void)
 	check(!warns_after(10, 100000) && !warns_after(20, 1));
 }
 
+static void measured_rebuild_replaces_the_guess(void)
+{
+	begin();
+	check(!warns_after(30, 200));
+	report_rebuilt(h.name, &(struct rebuilt){ now, 50000, 50 << 20 });
+	check(warns_after(10, 200) && strstr(h.finding->text, "may take 100 s"));
+	report_rebuilt(h.name, &(struct rebuilt){ now, 1000, 50 << 20 });
+	check(!warns_after(130, 1000));
+}
+
+static void overtaken_rebuild_names_its_size_for_a_day(void)
+{
+	begin();
+	check(!unlink("durable"));
+	report_rebuilt(h.name, &(struct rebuilt){ now, 9000, 50 << 20, 64 << 20 });
+	check(warns_after(10, 0) && strstr(h.finding->text, "log-size 64M"));
+	h.st.group.log_size = 64 << 20;
+	check(!warns_after(10, 0));
+	h.st.group.log_size = 32 << 20;
+	check(warns_after(10, 0) && !warns_after(86400, 0));
+}
+
 int main(void)
 {
 	if (!mkdtemp(root) || chdir(root) || setenv("PAXOS_RUN_DIR", root, 1))
@@ -81,5 +103,7 @@ int main(void)
 	run(named_size_ends_the_warning);
 	run(warning_follows_the_recent_rate_and_the_state);
 	run(recovery_and_catching_up_are_no_writes);
+	run(measured_rebuild_replaces_the_guess);
+	run(overtaken_rebuild_names_its_size_for_a_day);
 	return system("rm -r \"$PAXOS_RUN_DIR\"") ? 2 : finish();
 }

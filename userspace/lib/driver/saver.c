@@ -103,6 +103,8 @@ static int saver_save(struct saver *s)
 	const bool based = s->durable && !store_fix_base(&s->st, s->instance, &s->label, &s->fixed);
 
 	__atomic_store_n(&s->based, based, __ATOMIC_RELEASE);
+	if (based && s->pid)
+		store_note_progress(&s->st);
 	return saver_write(s, based ? &s->fixed : NULL);
 }
 

@@ -136,3 +136,17 @@ uint64_t topics_last(const struct topics *all, const char *topic)
 	slot = all->size ? topic_find(all->slots, all->size, topic_key(topic, SIZE_MAX)) : NULL;
 	return slot && slot->key ? slot->last : all->unlisted;
 }
+
+/* Is there a value that the application of @topic skips? Up to @known, only a certain one counts. */
+bool topics_have_other(const struct topics *all, const char *topic, uint64_t known)
+{
+	const uint64_t key = *topic ? topic_key(topic, SIZE_MAX) : 0;
+	size_t i;
+
+	if (!strcmp(topic, PAXOSNL_ALL_TOPICS))
+		return false;
+	for (i = 0; i < all->size; i++)
+		if (all->slots[i].key && all->slots[i].key != key)
+			return true;
+	return all->unlisted > known || (*topic && all->plain > (all->unlisted ? known : 0));
+}

@@ -124,8 +124,6 @@ int store_fix_base(struct store *st, uint64_t instance, const struct label *labe
 		return f->fd < 0 ? f->fd : 0;
 	}
 	f->fd = activity_lock(st, "saving", instance);
-	if (f->fd >= 0)
-		store_note_progress(st);
 	return f->fd < 0 ? f->fd : base_get(st->nl, st->name, instance, &f->base);
 }
 

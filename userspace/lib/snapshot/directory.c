@@ -359,52 +359,49 @@ static int store_admit(struct store *st, uint64_t instance, bool has_state,
 	return rc;
 }
 
-static int store_rename(struct store *st, const char *file, int fd)
+static int store_rename(struct store *st, const char *file)
 {
 	char from[PATH_MAX], to[PATH_MAX];
 
-	if (fsync(fd) || rename(store_path(st, file, from), store_path(st, "snapshot", to)))
+	if (rename(store_path(st, file, from), store_path(st, "snapshot", to)))
 		return -errno;
 	/* A member that needs a still newer snapshot asks again. */
 	unlink(store_path(st, "wanted", to));
 	return store_sync(st->dir);
 }
 
-static int store_commit_locked(struct store *st, const char *file, const struct snapshot *s,
-			       const struct label *label)
+/*
+ * After a failed flush, some blocks may be in the page cache but not on the disk. The file would
+ * look complete although it is not, so delete it.
+ */
+static int store_discard(struct store *st, const char *file, int error)
 {
-	const int lock = store_lock(st, "lock", LOCK_EX);
 	char path[PATH_MAX];
-	int rc;
 
-	if (lock < 0)
-		return lock;
-	rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s) ? :
-	     store_admit(st, s->instance, s->has_state, label);
-	if (!rc) {
-		rc = store_rename(st, file, s->fd);
-		/*
-		 * After a failed flush, some blocks may be in the page cache but not on the disk.
-		 * The file would look complete although it is not, so delete it.
-		 */
-		if (rc) {
-			unlink(store_path(st, file, path));
-			store_error(st, rc, "write", file);
-		}
-	}
-	store_unlock(lock);
-	return rc;
+	unlink(store_path(st, file, path));
+	return store_error(st, error, "write", file);
 }
 
-/* Freeing the blocks of a large file takes long, so the old one stays open beyond the lock. */
+/* Flushing a large file takes long, and so does freeing the old one. Do neither under the lock. */
 static int store_commit_as(struct store *st, const char *file, const struct snapshot *s,
 			   const struct label *label)
 {
 	char path[PATH_MAX];
-	const int old = open(store_path(st, "snapshot", path),
-			     O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	const int rc = store_commit_locked(st, file, s, label);
+	int lock, old, rc;
 
+	if (fsync(s->fd))
+		return store_discard(st, file, -errno);
+	lock = store_lock(st, "lock", LOCK_EX);
+	if (lock < 0)
+		return lock;
+	old = open(store_path(st, "snapshot", path), O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	rc = base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s) ? :
+	     store_admit(st, s->instance, s->has_state, label);
+	if (!rc) {
+		rc = store_rename(st, file);
+		rc = rc ? store_discard(st, file, rc) : 0;
+	}
+	store_unlock(lock);
 	if (old >= 0)
 		close(old);
 	return rc;
@@ -446,7 +443,7 @@ static int store_end(struct store *st, int fd, int lock, int rc)
 {
 	char path[PATH_MAX];
 
-	rc = rc ? : store_rename(st, "new", fd);
+	rc = rc ? : fsync(fd) ? -errno : store_rename(st, "new");
 	if (rc) {
 		unlink(store_path(st, "new", path));
 		store_error(st, rc, "write", "new");
@@ -505,7 +502,7 @@ int store_save_beside(struct store *st, const struct paxos_base *base,
 	unlink(store_path(st, "received", path));
 	s.fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
 	rc = s.fd < 0 ? -errno : snapshot_write(s.fd, base, t, label, save, data);
-	rc = rc ? : fsync(s.fd) ? -errno : snapshot_open(&s, s.fd);
+	rc = rc ? : snapshot_open(&s, s.fd);
 	rc = rc ? store_error(st, rc, "write", "received") :
 		  store_update(st) ? : store_commit_as(st, "received", &s, label);
 	if (rc)

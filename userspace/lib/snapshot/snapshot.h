@@ -257,7 +257,6 @@ bool store_save_is_asked(const struct store *st);
 bool store_state_is_wanted(const struct store *st);
 bool store_save_is_overdue(struct store *st);
 void store_note_need(const struct store *st);
-void store_end_need(const struct store *st);
 bool store_is_needed(const struct store *st);
 bool store_is_busy(struct store *st);
 void store_note_application(const struct store *st);

@@ -133,13 +133,6 @@ void store_note_need(const struct store *st)
 		want_write(st, "needed", &now, sizeof(now), false);
 }
 
-void store_end_need(const struct store *st)
-{
-	char path[PATH_MAX];
-
-	unlink(store_path(st, "needed", path));
-}
-
 static bool want_is_fresh(const struct store *st, const char *file)
 {
 	uint64_t last;

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "extent.h"
 #include "group/recover.h"
 #include "target.h"
 #include "trim/auto.h"
@@ -17,7 +18,6 @@
 #include "util/progress.h"
 
 #define SAVE_TIMEOUT	10000u	/* ms */
-#define SAVE_TRIES	20
 #define SAVE_AGAIN	(-1)	/* not an exit code: a trim or a new snapshot came in between */
 
 /**
@@ -33,7 +33,11 @@
  * @written: their number
  * @trailer: the trailer
  * @ahead: instance of the node's snapshot if its log has not reached that, otherwise 0
- * @demanded: the helper keeps the entries after the snapshot for this backup
+ * @barrier: the backup must have all values up to this instance
+ * @trim: the node's trim point at that time
+ * @demanded: the application saves on demand
+ * @kept: from store_keep_after(), negative = none
+ * @extent: of the last try
  * @next: the next entry follows this instance
  */
 struct save {
@@ -48,7 +52,11 @@ struct save {
 	uint64_t written;
 	struct backup_trailer trailer;
 	uint64_t ahead;
+	uint64_t barrier;
+	uint64_t trim;
 	bool demanded;
+	int kept;
+	enum extent extent;
 	uint64_t next;
 };
 
@@ -110,6 +118,15 @@ static int save_entries(struct save *s, uint64_t start, uint64_t end)
 	return rc < 0 ? fail_kernel(s->st.nl, "log of \"%s\"", s->st.name) : rc;
 }
 
+/* The log may have lost the base of the snapshot, but the snapshot has it. */
+static void save_no_entries(struct save *s, const struct snapshot *snapshot)
+{
+	s->trailer.base = *snapshot->base;
+	s->trailer.start_base = *snapshot->base;
+	s->trailer.start = htobe64(snapshot->instance);
+	s->trailer.instance = s->trailer.start;
+}
+
 static int save_snapshot(struct save *s, enum backup_part part, struct snapshot *from)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
@@ -124,6 +141,9 @@ static int save_snapshot(struct save *s, enum backup_part part, struct snapshot 
 			return EXIT_REFUSED;
 		}
 		rc = save_part(s, part, bytes, snapshot_block_length(from, i));
+		/* The journal may be on the same disk. */
+		if (!rc && !((i + 1) % SNAPSHOT_FLUSH) && fdatasync(fileno(s->file)))
+			rc = save_fail(s);
 	}
 	return rc || !from->base ? rc : save_part(s, part, from->index, from->index_length);
 }
@@ -175,15 +195,16 @@ static int save_find(struct save *s, struct snapshot *snapshot)
 	s->ahead = snapshot->instance > st->group.prefix ? snapshot->instance : 0;
 	if (s->ahead)
 		return SAVE_AGAIN;
-	if (snapshot->instance < st->group.trim && s->demanded)
+	if (snapshot->has_state && extent_fit(&s->extent, snapshot->instance, st->group.trim,
+					      s->barrier))
+		return EXIT_DONE;
+	if (s->extent == EXTENT_STATE || (snapshot->instance < st->group.trim && s->demanded))
 		return SAVE_AGAIN;
 	if (snapshot->instance < st->group.trim) {
 		fail("cannot back up \"%s\": no snapshot on this node replaces the trimmed entries; use another node",
 		     st->name);
 		return EXIT_REFUSED;
 	}
-	if (snapshot->has_state)
-		return EXIT_DONE;
 	node = auto_find_application(st);
 	if (!node && !store_needs_state(st) && !store_lacks_state(st, snapshot))
 		return EXIT_DONE;
@@ -198,28 +219,46 @@ static int save_find(struct save *s, struct snapshot *snapshot)
 	return EXIT_REFUSED;
 }
 
-/* Get a state from a service with durable positions, unless the snapshot or the log will do. */
+/* Let the helper keep the entries after @instance, while the log has room. */
+static void save_keep(struct save *s, uint64_t instance)
+{
+	const int old = s->kept;
+
+	s->kept = store_keep_after(&s->st, instance, false);
+	store_end_saving(old);
+}
+
+/* Get a state from an application with durable positions, unless the snapshot or the log will do. */
 static int save_demand(struct save *s)
 {
-	char service[PAXOSNL_NAME_MAX + 1];
+	char application[PAXOSNL_NAME_MAX + 1];
 	struct store *st = &s->st;
+	uint64_t saved;
+	int rc = EXIT_DONE;
 
-	if (!demand_is_possible(st, service))
+	if (!demand_is_possible(st, application))
 		return EXIT_DONE;
 	s->demanded = true;
-	store_note_need(st);
-	return st->group.trim ? demand_state(st, st->group.trim, service, true) : EXIT_DONE;
+	saved = store_saved(st);
+	if (!extent_fit(&s->extent, saved, st->group.trim, s->barrier)) {
+		save_keep(s, s->barrier);
+		rc = demand_state(st, s->barrier, application);
+		saved = store_saved(st);
+	}
+	save_keep(s, saved);
+	return rc;
 }
 
 /*
  * Write the whole file. The entries come first, because a trim may take them, whereas an open
- * snapshot stays. With @all, the entries below the snapshot are saved too, for plain readers.
+ * snapshot stays.
  */
-static int save_try(struct save *s, bool all)
+static int save_try(struct save *s)
 {
 	struct snapshot snapshot = { .fd = -1 }, sessions = { .fd = -1 };
 	const struct paxosnl_group *g = &s->st.group;
 	uint64_t start;
+	bool all;
 	int rc;
 
 	if (store_init(&s->st, s->ctl->nl, s->st.name))
@@ -232,6 +271,7 @@ static int save_try(struct save *s, bool all)
 	s->trailer.log_used = htobe64(g->log_used);
 	s->written = 0;
 	rc = save_demand(s) ? : save_find(s, &snapshot);
+	all = s->extent == EXTENT_LOG;
 	if (!rc && all && g->trim && g->trim < snapshot.instance) {
 		reader_keep_sessions(&s->st, g->trim);
 		if (!store_find_sessions(&s->st, &sessions) &&
@@ -239,8 +279,12 @@ static int save_try(struct save *s, bool all)
 			snapshot_close(&sessions);
 	}
 	start = all || !g->trim ? g->trim : snapshot.instance;
-	rc = rc ? : save_write(s, BACKUP_MAGIC, strlen(BACKUP_MAGIC)) ? :
-	     save_entries(s, start, g->prefix) ? : save_snapshot(s, BACKUP_SESSIONS, &sessions) ? :
+	rc = rc ? : save_write(s, BACKUP_MAGIC, strlen(BACKUP_MAGIC));
+	if (!rc && s->extent == EXTENT_STATE)
+		save_no_entries(s, &snapshot);
+	else if (!rc)
+		rc = save_entries(s, start, g->prefix);
+	rc = rc ? : save_snapshot(s, BACKUP_SESSIONS, &sessions) ? :
 	     save_snapshot(s, BACKUP_SNAPSHOT, &snapshot) ? : save_group(s) ? : save_end(s);
 	snapshot_close(&sessions);
 	snapshot_close(&snapshot);
@@ -259,6 +303,23 @@ static int save_rename(struct save *s, const char *path)
 	return errno ? save_fail(s) : EXIT_DONE;
 }
 
+static void save_warn_omitted(const struct save *s, struct backup *b)
+{
+	struct paxosnl_sessions *t = NULL;
+	struct label label;
+
+	if (s->extent == EXTENT_LOG || !b->snapshot.has_state ||
+	    b->start.instance < b->snapshot.instance)
+		return;
+	if (snapshot_read_label(&b->snapshot, &label) <= 0 || paxosnl_sessions_open(&t, 1) ||
+	    snapshot_read_sessions(&b->snapshot, t) ||
+	    topics_have_other(sessions_topics(t), label.topic, s->trim))
+		fail("warning: trims have overtaken the backup, so it has the application's state of instance %"
+		     PRIu64 ", but no earlier values of other topics: to save these too, raise log-size or use a faster disk",
+		     b->snapshot.instance);
+	paxosnl_sessions_close(t);
+}
+
 static int save_finish(struct save *s)
 {
 	char path[PATH_MAX];
@@ -274,6 +335,7 @@ static int save_finish(struct save *s)
 		backup_warn_unasked(&s->st);
 	if (!rc) {
 		backup_print(&s->ctl->print, &b);
+		save_warn_omitted(s, &b);
 		backup_fold(&b);
 		backup_fold_warn(&b);
 	}
@@ -298,7 +360,7 @@ static void save_prepare_fold(struct save *s)
 		return;
 	least = backup_fold_needs(&base);
 	if (least > st->group.trim && demand_is_possible(st, application))
-		demand_state(st, least, application, true);
+		demand_state(st, least, application);
 }
 
 static int save_file(struct save *s)
@@ -309,12 +371,12 @@ static int save_file(struct save *s)
 		return rc;
 	save_prepare_fold(s);
 	stop_on_signals();
-	for (tries = 0, rc = SAVE_AGAIN; rc == SAVE_AGAIN && tries < SAVE_TRIES; tries++) {
+	for (tries = 0, rc = SAVE_AGAIN; rc == SAVE_AGAIN && tries < EXTENT_TRIES; tries++) {
 		poll(NULL, 0, 10 * tries);
-		rc = save_try(s, tries < SAVE_TRIES / 2);
+		s->extent = extent_of_try(tries, s->demanded);
+		rc = save_try(s);
 	}
-	if (s->demanded)
-		store_end_need(&s->st);
+	store_end_saving(s->kept);
 	if (rc == SAVE_AGAIN && s->ahead) {
 		fail("cannot back up \"%s\": this node still fetches the log up to instance %"
 		     PRIu64 "; wait, or use another node", s->st.name, s->ahead);
@@ -367,6 +429,8 @@ static int save_catch_up(struct save *s, uint32_t timeout, bool stale)
 		return fail_kernel(st->nl, "group \"%s\"", st->name);
 	if (!error && !st->group.prefix && save_first_entry(s, timeout))
 		return EXIT_REFUSED;
+	s->barrier = !error && instance ? instance : st->group.prefix;
+	s->trim = st->group.trim;
 	if (st->group.prefix)
 		return EXIT_DONE;
 	fail("cannot back up \"%s\": this node has no entries", st->name);
@@ -375,7 +439,7 @@ static int save_catch_up(struct save *s, uint32_t timeout, bool stale)
 
 int backup_save(struct ctl *ctl, int argc, char **argv)
 {
-	struct save s = { .ctl = ctl, .trailer.time = htobe64(recover_clock()) };
+	struct save s = { .ctl = ctl, .kept = -1, .trailer.time = htobe64(recover_clock()) };
 	uint32_t timeout = SAVE_TIMEOUT;
 	bool stale = false;
 	struct arg args[] = {

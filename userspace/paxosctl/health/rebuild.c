@@ -13,9 +13,11 @@
 #define PERIOD		60000
 #define PERIOD_MIN	10000
 
-/* A rebuild is assumed to take this time, and to save, send and load so many bytes a ms. */
+/* Until the node has had one, a rebuild is taken to need this time, and one ms for so many bytes. */
 #define REBUILD_MS	5000
 #define REBUILD_RATE	20000
+
+#define RAISE		"run \"paxosctl group set %s log-size %" PRIu64 "M\" on each host"
 
 #define KV_STORE	"/var/lib/paxos-kv/%s/store.mdb"
 
@@ -52,26 +54,39 @@ static uint64_t file_size(const char *path)
 	return stat(path, &file) ? 0 : (uint64_t)file.st_size;
 }
 
+/* A slow link or disk shows only in a real rebuild. That of a much smaller state tells little. */
+static uint64_t rebuild_time(uint64_t state, const struct rebuilt *last)
+{
+	if (last->bytes < MIB || last->bytes < state / 16)
+		return REBUILD_MS + state / REBUILD_RATE;
+	return (uint64_t)((double)last->ms * (double)MAX(state, last->bytes) / (double)last->bytes);
+}
+
 /* A position tells no size. The last save does, and so does the file of the unit paxos-kv@. */
 void check_rebuild(struct health *h)
 {
-	uint64_t state, ms, cure = MIB;
+	const uint64_t log_size = h->st.group.log_size;
+	struct rebuilt last;
 	char path[PATH_MAX];
-	double needed;
+	uint64_t state, ms;
+	double needed = 0;
 
-	if (!file_size(store_path(&h->st, "durable", path)))
-		return;
+	if (!report_read_rebuilt(h->name, &last))
+		last = (struct rebuilt){ .time = 0 };
 	snprintf(path, sizeof(path), KV_STORE, h->name);
 	state = file_size(path) ? : file_size(store_path(&h->st, "snapshot", path));
-	ms = REBUILD_MS + state / REBUILD_RATE;
-	needed = write_rate(h) * (double)ms;
-	if (state < MIB || needed <= (double)trim_crowded(h->st.group.log_size))
-		return;
-	while ((double)cure < 2 * needed && cure < UINT64_MAX / 2)
-		cure *= 2;
-	found_warning(h, IS_LOG_SHORT, 0,
-		      "at the recent rate of writes, the log would not last for a rebuild of %"
-		      PRIu64 " MiB, which may take %" PRIu64
-		      " s: run \"paxosctl group set %s log-size %" PRIu64 "M\" on each host",
-		      state / MIB, ms / 1000, h->name, cure / MIB);
+	ms = rebuild_time(state, &last);
+	/* A rebuild may use three quarters of the log. */
+	if (store_has_position(&h->st))
+		needed = write_rate(h) * (double)ms * 4 / 3;
+	if (last.log_size > log_size && now_ms() - last.time < REBUILT_LASTS)
+		found_warning(h, IS_LOG_SHORT, 0,
+			      "the log has not lasted for this node's rebuild of %" PRIu64
+			      " MiB, which takes about %" PRIu64 " s: " RAISE, last.bytes / MIB,
+			      last.ms / 1000, h->name, last.log_size / MIB);
+	else if (state >= MIB && needed > (double)log_size)
+		found_warning(h, IS_LOG_SHORT, 0,
+			      "at the recent rate of writes, the log would not last for a rebuild of %"
+			      PRIu64 " MiB, which may take %" PRIu64 " s: " RAISE, state / MIB,
+			      ms / 1000, h->name, log_size_above(needed) / MIB);
 }

@@ -25,7 +25,7 @@
 #define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
 #define REQUEST_MAX	64u		/* maximum number of blocks in one request */
 #define REQUEST_US	20000		/* a request gets more blocks if they come faster */
-#define FLUSH_BYTES	(16 * SNAPSHOT_BLOCK)	/* a longer flush would delay the journal */
+#define FLUSH_BYTES	(SNAPSHOT_FLUSH * SNAPSHOT_BLOCK)
 
 /* Further waits of 10 s for the source to make a snapshot of a large log. */
 #define PATIENCE_START	11
@@ -149,7 +149,7 @@ int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 	struct transfer_holdings w = {
 		htobe64(h->trim), htobe64(h->prefix), htobe64(h->state), htobe64(h->application),
 		htobe64(h->skipped), htobe64(h->copy), htobe64(h->durable), htobe64(h->down),
-		htobe64(h->busy),
+		htobe64(h->saves ? h->saves + 1 : h->busy),
 	};
 
 	memcpy(w.service, h->service, strlen(h->service));
@@ -352,7 +352,7 @@ int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h)
 		return rc;
 	*h = (struct holdings){
 		be64toh(w.trim), be64toh(w.prefix), be64toh(w.state), w.application, w.skipped,
-		w.copy, w.durable, w.down, w.busy,
+		w.copy, w.durable, w.down, w.busy, w.busy ? be64toh(w.busy) - 1 : 0,
 	};
 	memcpy(h->service, w.service, PAXOSNL_NAME_MAX);
 	return length == HAS_HOLDINGS ? 0 : transfer_get_copy(t, h);
@@ -382,7 +382,7 @@ static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first
 		rc = transfer_read(t, bytes, length);
 		if (!rc && !snapshot_block_is_intact(s, i, bytes))
 			rc = -EBADMSG;
-		rc = rc ? : snapshot_write_at(s->fd, bytes, length, i * SNAPSHOT_BLOCK);
+		rc = rc ? : snapshot_write_block(s->fd, bytes, length, i);
 		t->received += length;
 	}
 	return rc;
@@ -442,10 +442,18 @@ static int transfer_fill(struct transfer *t, struct snapshot *s, const struct sn
 		/* The first blocks may pass a slow link in a burst. */
 		if (flushed && !t->gentle)
 			more = took < REQUEST_US ? MIN(more + 1, REQUEST_MAX) : more / 2;
-		if (!rc && t->pause && t->pause(took, t->data))
+		if (!rc && t->pause && t->pause(took, t->data)) {
+			transfer_end(t);
 			rc = -EINTR;
+		}
 	}
 	return rc;
+}
+
+/* Tell the source that this node needs no further block. An error does not matter any more. */
+void transfer_end(struct transfer *t)
+{
+	transfer_fetch(t, NULL, 0, 0, NULL);
 }
 
 /* Receive the snapshot @s into @t->file. transfer_ask() has set the index of @s. */
@@ -465,10 +473,7 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 	snapshot_close(&old);
 	if (rc)
 		return rc;
-	/*
-	 * Tell the source that the transfer has ended. The snapshot is complete even if this fails.
-	 */
-	transfer_fetch(t, s, 0, 0, NULL);
+	transfer_end(t);
 	if (ftruncate(s->fd, (off_t)s->body))
 		return -errno;
 	return snapshot_write_at(s->fd, s->index, s->index_length, s->body);

@@ -128,6 +128,7 @@ struct transfer_want {
  * @durable: that state is in the files of a service, which saves it on demand
  * @down: the service does not meet such a demand
  * @busy: see store_is_busy()
+ * @saves: see store_save_advances(); release 0.3 does not tell
  * @service: its name
  * @has_copy: the fields below are valid; only HOLDINGS_COPY gets them, and not from release 0.3
  * @counts: instance of its copy, see trim_copy()
@@ -146,6 +147,7 @@ struct holdings {
 	bool durable;
 	bool down;
 	bool busy;
+	uint64_t saves;
 	char service[PAXOSNL_NAME_MAX + 1];
 	bool has_copy;
 	uint64_t counts;
@@ -189,6 +191,7 @@ int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h);
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer);
+void transfer_end(struct transfer *t);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s);
 

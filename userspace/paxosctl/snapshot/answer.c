@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <sys/time.h>
+#include <unistd.h>
 
 #include "commands.h"
 #include "trim/trim.h"
@@ -99,6 +100,21 @@ static int answer_offer(struct transfer *t, struct store *st, const struct trans
 	return transfer_put_rest(t, &length, sizeof(length), (size_t)signs.sent);
 }
 
+/* The receiver closes the connection when it has a position, or needs the entries no longer. P22 */
+static int answer_send(struct transfer *t, struct store *st, struct snapshot *s)
+{
+	const bool keeps = s->has_state && store_has_position(st);
+	const int lock = keeps ? store_keep_after(st, s->instance, true) : -1;
+	const int rc = transfer_put(t, s->index, s->index_length) ? : transfer_send_blocks(t, st, s);
+	char end;
+
+	snapshot_close(s);
+	if (keeps && !rc)
+		TEMP_FAILURE_RETRY(recv(t->fd, &end, 1, 0));
+	store_end_saving(lock);
+	return rc;
+}
+
 int answer_member(struct transfer *t, struct store *st, const struct transfer_hello *hello)
 {
 	struct transfer_want want;
@@ -117,7 +133,7 @@ int answer_member(struct transfer *t, struct store *st, const struct transfer_he
 		return answer_search(t, st, be64toh(want.least));
 	rc = answer_offer(t, st, &want, &s);
 	if (!rc && s.index_length)
-		rc = transfer_put(t, s.index, s.index_length) ? : transfer_send_blocks(t, st, &s);
+		rc = answer_send(t, st, &s);
 	snapshot_close(&s);
 	return rc;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* How the helper gets a snapshot: the source, the pace of the transfer, and its errors. */
 #include <errno.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -10,9 +11,36 @@
 /* All times are in ms. */
 #define PAUSE_MAX	5000	/* longest pause in a transfer */
 #define SAVE_BEGINS	2000	/* wait for a member to begin a save before asking the next */
-#define SAVE_LASTS	15000	/* and to end it */
+#define SAVE_LASTS	15000	/* and for any progress of that save */
+#define SAVE_LOOK_MIN	20	/* between two requests for that state */
+#define SAVE_LOOK_MAX	500
+#define SKIP_AFTER	2000	/* after such a rebuild, a busy log has no room for older entries */
 #define SHARE_DEFAULT	5	/* percent */
 #define SHARE_DEMANDED	75	/* for a state that was saved on demand: its source cannot trim */
+
+/**
+ * struct fetch - the attempt to get a snapshot from one member
+ * @h: the helper
+ * @source: the member
+ * @least: the lowest instance that will do
+ * @t: the last connection
+ * @s: its snapshot
+ * @has: what the member has last told, zeros = nothing
+ * @began: time of the first request
+ * @busy_at: when the member last saved or loaded
+ * @advanced_at: when its save last got further
+ */
+struct fetch {
+	struct helper *h;
+	const struct paxosnl_member *source;
+	uint64_t least;
+	struct transfer t;
+	struct snapshot s;
+	struct holdings has;
+	uint64_t began;
+	uint64_t busy_at;
+	uint64_t advanced_at;
+};
 
 /*
  * A snapshot is useless without the log entries that follow it. If the members have already trimmed
@@ -39,15 +67,16 @@ static void helper_check_overtaken(struct helper *h, const struct members *m)
  */
 static bool helper_pause(uint64_t took, void *data)
 {
-	struct helper *h = data;
+	struct fetch *f = data;
+	struct helper *h = f->h;
 	const struct members m = helper_members(h);
-	const uint32_t share = h->share ? : h->demanded_at ? SHARE_DEMANDED : SHARE_DEFAULT;
+	const uint32_t share = h->share ? : f->t.gentle ? SHARE_DEFAULT : SHARE_DEMANDED;
 
 	helper_check_overtaken(h, &m);
 	if (!h->hurries && !group_filling(&h->st.group) && now_ms() - h->rose_at < ROUND &&
 	    !stop_asked())
 		usleep((useconds_t)MIN(took * (100 - share) / share, 1000 * PAUSE_MAX));
-	return stop_asked() || !helper_still_needs(h);
+	return stop_asked() || !helper_still_needs(h) || rebuild_check_transfer(h, f->t.received);
 }
 
 /*
@@ -90,44 +119,173 @@ static const char *helper_why(int error)
 	}
 }
 
-/* Is the member's application saving the state that this node has asked for, or about to? */
-static bool helper_awaits_save(struct helper *h, const struct holdings *has)
+static void fetch_ask_holdings(struct fetch *f)
 {
-	if (!has->durable || has->down || !(h->stateless || h->lacked))
+	if (ask_one(&f->h->st, f->source, HOLDINGS_COPY, &f->has))
+		f->has = (struct holdings){ .durable = false };
+}
+
+/* Does an application with durable positions run at the member? Release 0.3 only lets one guess. */
+static bool fetch_is_live(const struct fetch *f)
+{
+	return f->has.has_copy ? f->has.live && !f->has.passed : f->has.durable && !f->has.down;
+}
+
+/*
+ * The member has no state that fits. Wait if its application is saving one, or is about to, because
+ * each further member that is asked would save its whole state too. Returns true to ask again.
+ */
+static bool fetch_await_save(struct fetch *f)
+{
+	const uint64_t member = 1ull << (f->source->node - 1);
+	struct helper *h = f->h;
+	uint64_t now;
+
+	fetch_ask_holdings(f);
+	now = now_ms();
+	/* A save that has just ended hides the position. */
+	if (f->has.down || !(fetch_is_live(f) || (h->rebuild.began && f->has.state >= f->least)))
 		return false;
-	h->demanded_at = h->demanded_at ? : now_ms();
-	/* The save may hang, and two full logs would stop a group of three. */
-	return !group_filling(&h->st.group) &&
-	       now_ms() - h->demanded_at < (has->busy ? SAVE_LASTS : SAVE_BEGINS);
+	h->unsaving = h->demanded_at ? h->unsaving : 0;
+	h->demanded_at = h->demanded_at ? : now;
+	f->busy_at = f->has.busy ? now : f->busy_at;
+	f->advanced_at = f->has.saves ? now : f->advanced_at;
+	if (!f->has.saves && (h->unsaving & member || now - f->busy_at >= SAVE_BEGINS ||
+			      now - f->advanced_at >= SAVE_LASTS)) {
+		h->unsaving |= member;
+		return false;
+	}
+	helper_members(h);
+	rebuild_keep(h, f->has.saves ? : f->has.state, f->has.saves);
+	poll(NULL, 0, (int)MIN(SAVE_LOOK_MIN + (now - f->began) / 16, SAVE_LOOK_MAX));
+	if (stop_asked() || !helper_still_needs(h))
+		return false;
+	rebuild_check_transfer(h, 0);
+	return true;
 }
 
 /* Report that a transfer has failed with @error, unless the source's application will save. */
-static void helper_fetch_failed(struct helper *h, const struct paxosnl_member *source, int error,
-				bool state)
+static void fetch_failed(struct fetch *f, int error, bool state)
 {
-	struct holdings has = { .durable = false };
-	int *last = &h->errors[source->node - 1];
-	/* The first answer is often no, because the request makes the application there save. */
-	const bool early = error == -ENODATA && state && now_ms() - h->wants_since < ASK_QUIET;
+	const uint32_t node = f->source->node;
+	struct helper *h = f->h;
+	int *last = &h->errors[node - 1];
 
-	if (error == -ENODATA && (!early || h->stateless || h->lacked))
-		ask_one(&h->st, source, HOLDINGS_QUICK, &has);
-	/* Each further member that is asked would save its whole state too. */
-	if (helper_awaits_save(h, &has))
-		h->failed = UINT64_MAX;
-	if (early || (has.durable && !has.down))
+	/* The first answer is often no, because the request makes the application there save. */
+	if (error == -ENODATA && state && now_ms() - h->wants_since < ASK_QUIET)
 		return;
-	if (has.down)
+	if (error == -ENODATA && !h->stateless && !h->lacked)
+		fetch_ask_holdings(f);
+	if (error == -ENODATA && f->has.durable && !f->has.down)
+		return;
+	if (error == -ENODATA && f->has.down)
 		error = -EHOSTDOWN;
 	fail_quietly(error == *last);
 	*last = error;
-	if (has.down)
+	if (error == -EHOSTDOWN && f->has.down)
 		fail("cannot get a snapshot of \"%s\" from node %u: " SERVICE_IS_DOWN, h->st.name,
-		     source->node, has.service);
+		     node, f->has.service);
 	else
-		fail("cannot get a snapshot of \"%s\" from node %u: %s", h->st.name, source->node,
+		fail("cannot get a snapshot of \"%s\" from node %u: %s", h->st.name, node,
 		     helper_why(error));
 	helper_trouble(h, TROUBLE_FETCH);
+}
+
+static void fetch_close(struct fetch *f)
+{
+	if (f->t.fd >= 0)
+		close(f->t.fd);
+	f->t.fd = -1;
+	snapshot_close(&f->s);
+}
+
+/* Connect, and get the index of a snapshot. */
+static int fetch_ask(struct fetch *f, bool state)
+{
+	struct helper *h = f->h;
+	int *patience = &h->patience[f->source->node - 1];
+	int rc;
+
+	fetch_close(f);
+	f->t = (struct transfer){
+		.fd = tcp_connect(h->st.nl, h->st.name, &f->source->address, 0),
+		.needs_state = state, .gentle = true, .patience = *patience,
+		.pause = helper_pause, .data = f,
+	};
+	rc = f->t.fd < 0 ? f->t.fd : transfer_ask(&f->t, &h->st, f->least, &f->s);
+	*patience = f->t.patience;
+	return rc;
+}
+
+/*
+ * Under writes, the entries after a state from an earlier save have used up a part of the room that
+ * the rebuild needs. A transfer that has broken off goes on, however.
+ */
+static bool fetch_is_stale(const struct fetch *f)
+{
+	const struct helper *h = f->h;
+
+	return f->has.has_copy && fetch_is_live(f) && f->s.instance < f->has.state &&
+	       f->s.instance != h->fetching && now_ms() - h->rose_at < ROUND;
+}
+
+/* Like fetch_ask(), but let an application with durable positions save for this node. */
+static int fetch_begin(struct fetch *f, bool state)
+{
+	struct helper *h = f->h;
+	const bool lacks = h->stateless || h->lacked;
+	int rc = fetch_ask(f, state);
+
+	if (!rc && lacks && f->s.has_state)
+		fetch_ask_holdings(f);
+	if (!rc && fetch_is_stale(f)) {
+		transfer_end(&f->t);
+		f->least = f->has.state;
+		rc = fetch_ask(f, state);
+	}
+	while (rc == -ENODATA && lacks && fetch_await_save(f))
+		rc = fetch_ask(f, state);
+	if (!rc && f->s.has_state && (h->rebuild.began || f->has.durable || f->has.live)) {
+		rebuild_begin_transfer(h, &f->s);
+		f->t.gentle = false;
+	}
+	return rc;
+}
+
+static int fetch_receive(struct fetch *f)
+{
+	struct helper *h = f->h;
+	struct print *p = helper_event(h, "fetches", f->s.instance);
+
+	h->fetching = f->s.instance;
+	print_number(p, "node", "from node", f->source->node);
+	print_number(p, "bytes", "bytes", f->s.body);
+	helper_event_end(h);
+	return transfer_receive(&f->t, &h->st, &f->s);
+}
+
+static int fetch_keep(struct fetch *f)
+{
+	struct helper *h = f->h;
+
+	if (transfer_keep(&f->t, &h->st, &f->s)) {
+		helper_complain(h, TROUBLE_FETCH, "keep the snapshot");
+		return -EIO;
+	}
+	h->copied = f->s.instance;
+	h->demanded_at = 0;
+	helper_mended(h, TROUBLE_FETCH);
+	print_number(helper_event(h, "fetched", f->s.instance), "bytes", "bytes", f->t.received);
+	helper_event_end(h);
+	if (h->rebuild.sent_at) {
+		rebuild_await_load(h, f->t.fd);
+		f->t.fd = -1;
+		if (now_ms() - h->rebuild.began >= SKIP_AFTER && now_ms() - h->rose_at < ROUND)
+			h->start.tries = UINT_MAX;
+	}
+	if (h->st.group.needs_snapshot)
+		helper_install(h, &f->s);
+	return 0;
 }
 
 /*
@@ -137,43 +295,21 @@ static void helper_fetch_failed(struct helper *h, const struct paxosnl_member *s
 static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, uint64_t least,
 			 bool state)
 {
-	struct transfer t = { .needs_state = state, .pause = helper_pause, .data = h };
-	struct snapshot s = { .fd = -1 };
-	struct print *p;
-	int rc;
+	const uint64_t now = now_ms();
+	struct fetch f = {
+		h, source, least, .t.fd = -1, .s.fd = -1, .began = now, .busy_at = now,
+		.advanced_at = now,
+	};
+	int rc = fetch_begin(&f, state) ? : fetch_receive(&f);
 
-	t.fd = tcp_connect(h->st.nl, h->st.name, &source->address, 0);
-	t.gentle = !h->demanded_at;
-	t.patience = h->patience[source->node - 1];
-	rc = t.fd < 0 ? t.fd : transfer_ask(&t, &h->st, least, &s);
-	h->patience[source->node - 1] = t.patience;
-	if (!rc) {
-		h->fetching = s.instance;
-		p = helper_event(h, "fetches", s.instance);
-		print_number(p, "node", "from node", source->node);
-		print_number(p, "bytes", "bytes", s.body);
-		helper_event_end(h);
-		rc = transfer_receive(&t, &h->st, &s);
-	}
-	if (t.fd >= 0)
-		close(t.fd);
 	if (rc && rc != -EINTR)
-		helper_fetch_failed(h, source, rc, state);
+		fetch_failed(&f, rc, state);
 	else
 		h->errors[source->node - 1] = rc;
-	if (!rc && transfer_keep(&t, &h->st, &s)) {
-		helper_complain(h, TROUBLE_FETCH, "keep the snapshot");
-		rc = -EIO;
-	} else if (!rc) {
-		h->copied = s.instance;
-		h->demanded_at = 0;
-		helper_mended(h, TROUBLE_FETCH);
-		print_number(helper_event(h, "fetched", s.instance), "bytes", "bytes", t.received);
-		helper_event_end(h);
-		if (h->st.group.needs_snapshot)
-			helper_install(h, &s);
-	}
-	snapshot_close(&s);
+	rc = rc ? : fetch_keep(&f);
+	fetch_close(&f);
+	if (!h->rebuild.fetched_at)
+		rebuild_end(h);
 	return !rc || rc == -EINTR;
 }
 
@@ -185,16 +321,22 @@ static bool helper_fetch(struct helper *h, const struct paxosnl_member *source, 
 bool helper_fetch_any(struct helper *h, uint64_t least, bool state)
 {
 	const struct paxosnl_group *g = &h->st.group;
+	struct beside beside = { .pid = 0 };
+	bool helped = false;
 	struct members m;
 
-	for (h->failed = 0; !stop_asked(); h->failed |= 1ull << (m.source.node - 1)) {
+	rebuild_end(h);
+	for (h->failed = 0; !helped && !stop_asked(); h->failed |= 1ull << (m.source.node - 1)) {
 		m = helper_members(h);
+		least = MAX(least, g->trim);
 		if (g->needs_snapshot)
 			least = MAX(g->prefix + 1, m.trim == UINT64_MAX ? 0 : m.trim);
 		if (!m.source.node)
 			break;
-		if (helper_fetch(h, &m.source, least, state) || !helper_still_needs(h))
-			return true;
+		if (!h->failed)
+			beside = beside_begin(h);
+		helped = helper_fetch(h, &m.source, least, state) || !helper_still_needs(h);
 	}
-	return false;
+	beside_end(h, &beside);
+	return helped;
 }

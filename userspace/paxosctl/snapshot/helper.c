@@ -59,7 +59,7 @@ static int helper_interval(const struct helper *h)
 static void helper_sleep(struct helper *h, bool quiet, uint64_t round_at)
 {
 	const uint64_t now = now_ms();
-	const bool waits = h->wants_since || h->stateless ||
+	const bool waits = h->wants_since || h->stateless || h->rebuild.began ||
 			   (h->st.group.trim_policy != PAXOS_TRIM_MANUAL && helper_is_crowded(h));
 
 	if (quiet && !waits && round_at > now)
@@ -100,6 +100,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 		/* helper_trim() reports an error. */
 		if (round)
 			application_follow(&h->st, &h->followed);
+		rebuild_step(h);
 		helper_search(h, round);
 		helper_trim(h, round);
 		if (round) {
@@ -170,6 +171,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	/* The host has left and joined again, so all that the helper knows is outdated. */
 	while (rc == DIRECTORY_GONE) {
 		close(lock);
+		rebuild_end(&h);
 		h = (struct helper){ .ctl = ctl, .st = h.st, .idle = h.idle, .share = h.share };
 		lock = helper_lock(&h.st);
 		if (lock < 0)

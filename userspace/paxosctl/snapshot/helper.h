@@ -14,6 +14,38 @@
 #define ASK_QUIET	5000	/* wait for a member's application before printing an error */
 
 /**
+ * struct rebuild - see rebuild.c; times are those of now_ms()
+ * @began: when a member was found to save or to send the state, 0 = there is no rebuild
+ * @first: &helper.highest at that time
+ * @instance: the node keeps the entries after this one, 0 = none
+ * @lock: from store_keep_after(), valid with @instance
+ * @exact: @instance is that of the state, and not just a lower bound
+ * @lasted: how many entries followed the state when a trim passed it, 0 = none has
+ * @bytes: size of the state
+ * @sent_at: when its transfer began, 0 = not yet
+ * @fetched_at: when that ended, 0 = not yet
+ * @connection: to the source, valid with @fetched_at
+ * @goal: &helper.highest at that time
+ * @prefix: the node's decided prefix at the last step
+ * @active_at: when the application last loaded, or the log last got closer to @goal
+ */
+struct rebuild {
+	uint64_t began;
+	uint64_t first;
+	uint64_t instance;
+	int lock;
+	bool exact;
+	uint64_t lasted;
+	uint64_t bytes;
+	uint64_t sent_at;
+	uint64_t fetched_at;
+	int connection;
+	uint64_t goal;
+	uint64_t prefix;
+	uint64_t active_at;
+};
+
+/**
  * struct helper - a run of "snapshot run"
  * @ctl: the context
  * @st: the node's group, and the directory with its snapshot
@@ -35,6 +67,8 @@
  *	Any other snapshot shows that the application runs on this node.
  * @wants_since: since when the node has wanted a newer snapshot, 0 = it wants none
  * @demanded_at: since when the members have had no state for a rebuild, 0 = none is awaited
+ * @unsaving: members that were waited for since then, and have not saved
+ * @rebuild: the state that is on its way to this node
  * @asks_at: earliest time of the next request for that snapshot
  * @highest: highest decided prefix that was seen, here or at a member
  * @rose_at: time when @highest last rose
@@ -79,6 +113,8 @@ struct helper {
 	uint64_t copied;
 	uint64_t wants_since;
 	uint64_t demanded_at;
+	uint64_t unsaving;
+	struct rebuild rebuild;
 	uint64_t asks_at;
 	uint64_t highest;
 	uint64_t rose_at;
@@ -137,6 +173,26 @@ struct members helper_members(struct helper *h);
 bool helper_is_crowded(const struct helper *h);
 bool helper_is_stuck(struct helper *h);
 bool helper_still_needs(struct helper *h);
+
+/* beside.c */
+
+/* A child that trims, pid <= 0 = none. It ends when the descriptor @end is closed. */
+struct beside {
+	pid_t pid;
+	int end;
+};
+
+struct beside beside_begin(struct helper *h);
+void beside_end(struct helper *h, const struct beside *b);
+
+/* rebuild.c */
+
+void rebuild_keep(struct helper *h, uint64_t instance, bool exact);
+void rebuild_begin_transfer(struct helper *h, const struct snapshot *s);
+bool rebuild_check_transfer(struct helper *h, uint64_t received);
+void rebuild_await_load(struct helper *h, int connection);
+void rebuild_step(struct helper *h);
+void rebuild_end(struct helper *h);
 
 /* fetch.c */
 

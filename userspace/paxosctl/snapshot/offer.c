@@ -38,6 +38,8 @@ static int offer_make(struct store *st, uint64_t upto, struct snapshot *s)
  */
 void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s)
 {
+	/* A request during a save could outlast it, and cause another. */
+	const bool saving = store_is_saving(st);
 	uint64_t end = st->group.prefix;
 	struct trim_view v;
 	int rc = store_view(st, &v, s);
@@ -59,10 +61,11 @@ void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapsho
 	if (!rc && s->base && s->instance >= least && (!state || s->has_state))
 		return;
 	snapshot_close(s);
-	if (least > st->group.prefix)
+	if (least > st->group.prefix || trim_is_passed(&v))
 		return;
 	store_note_need(st);
-	store_ask_save(st);
+	if (!saving)
+		store_ask_save(st);
 }
 
 /**

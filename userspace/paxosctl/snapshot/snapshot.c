@@ -314,7 +314,7 @@ static int snapshot_save(struct ctl *ctl, int argc, char **argv)
 	if (*path)
 		rc = snapshot_open_state(&state, path, args[0].seen);
 	if (!instance && demand_is_possible(&st, service))
-		rc = demand_state(&st, st.group.prefix, service, false);
+		rc = demand_state(&st, st.group.prefix, service);
 	else if (!rc)
 		rc = snapshot_make(&st, instance ? : st.group.prefix, &state, force);
 	if (!rc && !instance && !leader_of(ctl, st.name))

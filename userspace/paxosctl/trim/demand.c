@@ -38,28 +38,22 @@ bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1])
 	return possible;
 }
 
-/*
- * Let the service save a state of @least or later. With @keeps, it is not trimmed, and the node
- * keeps the entries after it for a while. Returns an exit code.
- */
-int demand_state(struct store *st, uint64_t least, const char *service, bool keeps)
+/* Let the application save a state of @least or later. Returns an exit code. */
+int demand_state(struct store *st, uint64_t least, const char *service)
 {
-	uint64_t idle = 0, saved, began;
+	uint64_t idle = 0, advanced = 0, began;
 	bool saving;
 
 	for (;;) {
 		began = now_ms();
 		if (store_update(st))
 			return fail_kernel(st->nl, "group \"%s\"", st->name);
-		if (keeps)
-			store_note_need(st);
 		saving = store_is_saving(st);
-		saved = store_saved(st);
-		if (saved >= least && (!keeps || saved >= st->group.trim))
+		if (!store_is_below(st, least) && store_saved(st) >= least)
 			return EXIT_DONE;
 		if (stop_asked())
 			return fail("interrupted");
-		if (idle >= DEMAND_PATIENCE)
+		if (idle >= DEMAND_PATIENCE || demand_hangs(store_save_advances(st), &advanced))
 			break;
 		if (!saving)
 			store_ask_save(st);

@@ -18,6 +18,7 @@
 #define OPENING	(TROUBLES + 2)
 #define DENIED	(TROUBLES + 3)
 #define GROWTH	(TROUBLES + 4)
+#define REBUILT	(TROUBLES + 5)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -224,6 +225,26 @@ bool report_read_growth(const char *group, struct growth *g)
 	return report_read(group, GROWTH, g, sizeof(*g));
 }
 
+void report_rebuilt(const char *group, const struct rebuilt *r)
+{
+	report_write(group, REBUILT, r, sizeof(*r));
+}
+
+bool report_read_rebuilt(const char *group, struct rebuilt *r)
+{
+	return report_read(group, REBUILT, r, sizeof(*r));
+}
+
+/* Get a round log-size to recommend, with a margin of at least a half. */
+uint64_t log_size_above(double least)
+{
+	uint64_t size = 1 << 20;
+
+	while ((double)size < 1.5 * least && size < UINT64_MAX / 2)
+		size *= 2;
+	return size;
+}
+
 void report_verdict(const char *group, const struct verdict *v)
 {
 	report_write(group, VERDICT, v, sizeof(*v));
@@ -287,6 +308,6 @@ void report_forget(const char *group)
 {
 	int kind;
 
-	for (kind = 0; kind <= GROWTH; kind++)
+	for (kind = 0; kind <= REBUILT; kind++)
 		report_remove(group, kind);
 }

@@ -100,6 +100,26 @@ struct growth {
 void report_growth(const char *group, const struct growth *g);
 bool report_read_growth(const char *group, struct growth *g);
 
+/**
+ * struct rebuilt - the last time that the node has fetched a state for durable positions
+ * @time: when that ended, see now_ms()
+ * @ms: how long it took from the save to the first position, or would have
+ * @bytes: size of the state
+ * @log_size: if a trim has overtaken it, a size that would have sufficed; otherwise 0
+ */
+struct rebuilt {
+	uint64_t time;
+	uint64_t ms;
+	uint64_t bytes;
+	uint64_t log_size;
+};
+
+#define REBUILT_LASTS	86400000	/* ms for which health names that size */
+
+void report_rebuilt(const char *group, const struct rebuilt *r);
+bool report_read_rebuilt(const char *group, struct rebuilt *r);
+uint64_t log_size_above(double least);
+
 void report_verdict(const char *group, const struct verdict *v);
 bool report_read_verdict(const char *group, struct verdict *v);
 void report_each_verdict(void (*visit)(const char *group, const struct verdict *v, void *data),

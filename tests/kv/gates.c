@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Makes a disk hang, by LD_PRELOAD. A flush of the file NAME waits while $GATES/NAME exists, and
+ * makes $GATES/NAME.reached.
+ */
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static int flush(long call, int fd)
+{
+	char link[32], file[PATH_MAX] = "", gate[2 * PATH_MAX], reached[3 * PATH_MAX];
+
+	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+	if (getenv("GATES") && readlink(link, file, sizeof(file) - 1) > 0 && strchr(file, '/')) {
+		snprintf(gate, sizeof(gate), "%s%s", getenv("GATES"), strrchr(file, '/'));
+		snprintf(reached, sizeof(reached), "%s.reached", gate);
+		for (; !access(gate, F_OK); usleep(20000))
+			close(creat(reached, 0600));
+	}
+	return (int)syscall(call, fd);
+}
+
+int fsync(int fd)
+{
+	return flush(SYS_fsync, fd);
+}
+
+int fdatasync(int fd)
+{
+	return flush(SYS_fdatasync, fd);
+}
