@@ -220,6 +220,12 @@ enum paxosnl_status paxosnl_log_set_progress(struct paxosnl_log *log, paxosnl_pr
 	return PAXOSNL_OK;
 }
 
+enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_health health,
+				       const char *text, const char *remedy)
+{
+	return PAXOSNL_OK;
+}
+
 uint64_t paxosnl_log_lineage(const struct paxosnl_log *log)
 {
 	return 1;

@@ -41,7 +41,8 @@ enum paxos_access_op {
 	/* Release 0.3 lacks the rest. */
 	PAXOS_ACCESS_RUNNING,
 	PAXOS_ACCESS_SAVE_FROZEN,
-	PAXOS_ACCESS_PROGRESS
+	PAXOS_ACCESS_PROGRESS,
+	PAXOS_ACCESS_REPORT
 };
 
 /* In the instance of PAXOS_ACCESS_FAILED and _PASSED: the application saves no state. */

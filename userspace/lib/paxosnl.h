@@ -587,6 +587,42 @@ enum paxosnl_status paxosnl_log_set_lineage(struct paxosnl_log *log, uint64_t li
  */
 const char *paxosnl_log_stalled(const struct paxosnl_log *log);
 
+#define PAXOSNL_REPORT_MAX	255	/* longest text or remedy of a report in bytes */
+
+/**
+ * enum paxosnl_health - how an application does, see paxosnl_log_report()
+ * @PAXOSNL_HEALTH_GOOD: it works
+ * @PAXOSNL_HEALTH_WARNING: it works, but needs attention
+ * @PAXOSNL_HEALTH_FAULT: it does not do its share on this host, so no other host should restart
+ * @PAXOSNL_HEALTH_ALARM: it has a fault that is the same on all hosts, such as a full quota, and
+ *	that a restart neither cures nor makes worse
+ */
+enum paxosnl_health {
+	PAXOSNL_HEALTH_GOOD,
+	PAXOSNL_HEALTH_WARNING,
+	PAXOSNL_HEALTH_FAULT,
+	PAXOSNL_HEALTH_ALARM
+};
+
+/**
+ * paxosnl_log_report - tell "paxosctl group health" how the application does on this host
+ * @log: the handle
+ * @health: the verdict
+ * @text: what is wrong, and with which program; may be NULL with PAXOSNL_HEALTH_GOOD
+ * @remedy: what the operator should do, or NULL
+ *
+ * The report replaces the handle's previous one, and lasts until the handle is closed or its
+ * process ends. Repeating a report costs little. Up to 16 handles of a node can report. The
+ * function does not wait for the service, and a callback may call it. A running handle passes the
+ * report on again after a restart of the service or the group. A service before 0.4 ignores it.
+ *
+ * Return: PAXOSNL_OK; PAXOSNL_REFUSED with EPERM if the handle may only read; or PAXOSNL_FAILED,
+ * with EINVAL for an empty or too long text, with EOPNOTSUPP if the handle was made from a channel,
+ * or with the error of the node's directory. After the last, the handle keeps trying.
+ */
+enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_health health,
+				       const char *text, const char *remedy);
+
 /**
  * paxosnl_log_sync - block until the application has the latest state
  * @log: the handle

@@ -771,6 +771,61 @@ def test_journaled_reaches_a_decided_value():
         wait_for(lambda: log.journaled() >= instance)
 
 
+def health(*words):
+    """Return the status of "group health", and its faults and warnings from applications."""
+    done = subprocess.run(['paxosctl', '-j', 'group', 'health', 'demo', *words], text=True,
+                          env=os.environ | {'PAXOS_UNPRIVILEGED': '0'}, stdout=subprocess.PIPE)
+    found = json.loads(done.stdout)[0]
+    return (done.returncode, [(f['id'], f['fault'], f['remedy']) for f in found['faults']],
+            [text.split(' (manual')[0] for text in found['warnings'] if 'reports' in text])
+
+
+def reports_are_shown(group):
+    says = 'an application reports: '
+    wait_for(lambda: health() == (0, [], []))
+    with group.log(1) as log:
+        log.report(paxos.Health.FAULT, 'the "index" is\n\x1b100%s bäd', 'run "mend %g"')
+        fault = ('application-fault', says + 'the "index" is  100%s bäd', 'run "mend %g"')
+        wait_for(lambda: health('skip-alarms') == (2, [fault], []))
+        with group.log(1) as other:
+            other.report(paxos.Health.WARNING, 'w' * 255, 'r' * 255)
+            wait_for(lambda: health() == (2, [fault], [f'{says}{"w" * 255}: {"r" * 255}']))
+        wait_for(lambda: health() == (2, [fault], []))
+        Path(os.environ['PAXOS_SANDBOX'], 'demo.node1/conditions').unlink()
+        wait_for(lambda: health() == (2, [fault], []))
+        group.restart(1)
+        wait_for(lambda: health() == (2, [fault], []))
+        log.report(paxos.Health.ALARM, 'full', 'enlarge')
+        wait_for(lambda: health() == (2, [('application-alarm', says + 'full', 'enlarge')], []))
+        assert health('skip-alarms') == (0, [], [says + 'full: enlarge'])
+        for texts in (('', ''), ('t' * 256, ''), ('t', 'r' * 256)):
+            with raises(paxos.Failed):
+                log.report(paxos.Health.FAULT, *texts)
+        assert health('skip-alarms')[0] == 0
+        log.report(paxos.Health.GOOD)
+        wait_for(lambda: health() == (0, [], []))
+
+
+def test_report_shows_in_health():
+    with Sandbox(nodes=1) as group, group.at(1):
+        reports_are_shown(group)
+
+
+def test_report_without_privileges_shows_in_health():
+    with Sandbox(nodes=1, unprivileged=True) as group, group.at(1):
+        reports_are_shown(group)
+
+
+def test_apply_may_report():
+    class Complains(paxos.Application):
+        def apply(self, entry):
+            log.report(paxos.Health.FAULT, entry.value.decode())
+
+    with Sandbox(nodes=1) as group, group.at(1), group.log(1, Complains()) as log:
+        log.execute(b'odd')
+        wait_for(lambda: any(text.endswith(': odd') for _, text, _ in health()[1]))
+
+
 def test_sqlite_lets_the_log_be_trimmed_without_a_save():
     with small_group() as group:
         a, b = Replica(0), Replica(1)

@@ -2,7 +2,7 @@
 /*
  * informed GROUP: an application that prints each change of paxosnl_log_info(), and each value and
  * loaded snapshot with the result of paxosnl_log_recovery(). It fails at the value $FAILS_AT, and
- * saves no state if $READER is set.
+ * saves no state if $READER is set. A value such as "fault" or "good" sets its health.
  */
 #include <stdint.h>
 #include <stdlib.h>
@@ -25,13 +25,27 @@ static void print_info(const struct paxosnl_info *i)
 	       (uintmax_t)i->recovery, i->leader, (uintmax_t)i->ballot);
 }
 
+static int report(const struct paxosnl_entry *entry, struct paxosnl_log *log)
+{
+	static const char *const values[] = { "good", "warning", "fault", "alarm" };
+	enum paxosnl_health health;
+
+	for (health = PAXOSNL_HEALTH_GOOD; health <= PAXOSNL_HEALTH_ALARM; health++)
+		if (entry->length == strlen(values[health]) &&
+		    !memcmp(entry->value, values[health], entry->length))
+			return paxosnl_log_report(log, health, "informed was told so",
+						  "run \"paxosctl propose g good\"");
+	return 0;
+}
+
 static int apply(const struct paxosnl_entry *entry, void *log)
 {
 	const char *bad = getenv("FAILS_AT");
 
 	if (bad && strlen(bad) == entry->length && !memcmp(bad, entry->value, entry->length))
 		return 1;
-	return print_recovery(log, entry->value, entry->length < 10 ? entry->length : 10);
+	return report(entry, log) ||
+	       print_recovery(log, entry->value, entry->length < 10 ? entry->length : 10);
 }
 
 static int save(FILE *file, void *log)

@@ -153,6 +153,7 @@ static enum paxosnl_status attach(void)
 		 paxosnl_log_info(server.log, &server.info);
 	if (status)
 		return status;
+	report_health("the server opens its store", false);
 	if (!server.store) {
 		files_open();
 		position = files_position();
@@ -343,6 +344,7 @@ void group_step(void)
 		expiry_note_wait(silence);
 	expiry_step();
 	bound_unflushed();
+	report_health(group_trouble(), true);
 }
 
 static void report_alarm(void)
@@ -371,6 +373,7 @@ void group_tick(void)
 	if (paxosnl_log_stalled(server.log))
 		group_complain(paxosnl_log_stalled(server.log));
 	report_alarm();
+	report_health(group_trouble(), false);
 	if (server.caught_up)
 		retire_removed();
 	if (server.now >= commit_at && !compaction_is_due(server.store))

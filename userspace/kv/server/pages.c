@@ -45,16 +45,6 @@ static bool has_parameter(const struct call *call, const char *name, const char 
 	return false;
 }
 
-static bool has_alarm(Kv__Alarm__Type type)
-{
-	size_t i;
-
-	for (i = 0; server.store && i < server.store->n_alarms; i++)
-		if (server.store->alarms[i].type == type)
-			return true;
-	return false;
-}
-
 /* @failure says why no barrier was reached, or is NULL. */
 static void send_health(struct call *call, const char *failure)
 {

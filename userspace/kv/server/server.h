@@ -77,6 +77,11 @@ bool group_has_leader(void);
 /* Says why the server does not serve, or returns NULL. */
 const char *group_trouble(void);
 
+/* report.c */
+bool has_alarm(Kv__Alarm__Type type);
+/* @trouble is that of group_trouble(); @only_news ignores a change of its text */
+void report_health(const char *trouble, bool only_news);
+
 /* commit.c: @at is the position of the store in memory */
 /* Returns false during another commit, or if the file is at @at. */
 bool commit_begin(struct position at);

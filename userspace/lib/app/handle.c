@@ -148,6 +148,8 @@ static uint64_t log_wake(const struct paxosnl_log *log)
 		wake = MIN(wake, b->begun ? b->deadline : b->begin_at);
 	if (log->errands)
 		wake = MIN(wake, log->errands_at);
+	if (log->report)
+		wake = MIN(wake, log->report_at);
 	if (!STAILQ_EMPTY(&log->commands))
 		wake = MIN(wake, commands_wake(log));
 	return MIN(MIN(wake, log->look_at), locks_wake(log));
@@ -560,6 +562,8 @@ static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
 	log_step_barriers(log);
 	if (log->errands)
 		errands_step(log);
+	if (log->report && nl_now() >= log->report_at)
+		report_step(log);
 	if (log->reader && (log->reader->saver || log->reader->flushed.reporter))
 		log->look_at = MIN(log->look_at, nl_now() + SAVER_LOOK);
 	log->busy = false;
@@ -701,6 +705,7 @@ void paxosnl_log_close(struct paxosnl_log *log)
 		free(b);
 	}
 	errands_free(log);
+	report_free(log);
 	commands_free(log);
 	/* After fork(), the other process may still use the epoll set, so leave it as it is. */
 	log_close_fd(log);

@@ -61,6 +61,8 @@ STAILQ_HEAD(command_list, command);
  * @request: the request of the command that the application is applying, NULL = none
  * @errands: list of the errands (see errand.c) that have no result yet
  * @errands_at: time of their next step
+ * @report: see report.c; NULL = the program has reported nothing
+ * @report_at: time of its next step
  * @barriers: list of the barriers that have no result yet
  * @watches: the handle keeps @view up to date
  * @view: the claims of all locks in the group
@@ -103,6 +105,8 @@ struct paxosnl_log {
 	void *request;
 	struct errand *errands;
 	uint64_t errands_at;
+	struct report *report;
+	uint64_t report_at;
 	struct log_barrier *barriers;
 	bool watches;
 	struct view view;
@@ -160,6 +164,11 @@ void commands_free(struct paxosnl_log *log);
 
 void errands_step(struct paxosnl_log *log);
 void errands_free(struct paxosnl_log *log);
+
+/* report.c */
+
+int report_step(struct paxosnl_log *log);
+void report_free(struct paxosnl_log *log);
 
 /* lock.c */
 

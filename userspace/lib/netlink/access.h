@@ -17,7 +17,7 @@
 
 #define ACCESS_RETRY	100	/* ms from a failed attempt to get a channel until the next */
 
-#define ACCESS_OPS	(PAXOS_ACCESS_PROGRESS + 1)
+#define ACCESS_OPS	(PAXOS_ACCESS_REPORT + 1)
 
 /**
  * struct access - how a handle reaches its group; times are in microseconds, see nl_now()

@@ -150,19 +150,20 @@ bool service_is_disabled(pid_t pid)
 	return !enabled;
 }
 
-/* Is the unit paxos-kv@NAME enabled, and does it not run? */
-bool kv_is_down(const char *name)
+/* What does the unit paxos-kv@NAME do? */
+enum unit_state kv_unit_state(const char *name)
 {
+	enum unit_state state = UNIT_UNUSED;
 	char pattern[PATH_MAX];
 	glob_t found;
-	bool down;
 
 	snprintf(pattern, sizeof(pattern), UNIT_LINKS "paxos-kv@%s.service", name);
 	/* The link of a unit that runs would come last. */
-	down = !glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found) &&
-	       !strstr(found.gl_pathv[found.gl_pathc - 1], "/invocation:");
+	if (!glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found))
+		state = strstr(found.gl_pathv[found.gl_pathc - 1], "/invocation:") ? UNIT_RUNS :
+										     UNIT_DOWN;
 	globfree(&found);
-	return down;
+	return state;
 }
 
 /* Does the unit paxos-leader@NAME run, and at the usual priority? */

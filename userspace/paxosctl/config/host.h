@@ -19,7 +19,10 @@ bool service_is_outdated(void);
 bool unit_of_process(pid_t pid, char unit[NAME_MAX + 1]);
 bool service_is_disabled(pid_t pid);
 bool service_own_unit(char unit[NAME_MAX + 1]);
-bool kv_is_down(const char *name);
+/* UNIT_DOWN = it is enabled, and does not run. */
+enum unit_state { UNIT_UNUSED, UNIT_DOWN, UNIT_RUNS };
+
+enum unit_state kv_unit_state(const char *name);
 bool leader_unit_lacks_real_time(const char *name);
 int service_notify(const char *text);
 bool stored_are_for_here(const struct ctl *ctl);

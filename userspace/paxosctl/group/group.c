@@ -288,9 +288,10 @@ static const struct command commands[] = {
 	  "       Like \"group set\", but only for a log of the default size, and if there is room." },
 	{ "init", group_init, "init NAME [ alone ] [ timeout MS ]" },
 	{ "health", group_health,
-	  "health [ NAME ]\n"
+	  "health [ NAME [ skip-alarms ] ]\n"
 	  "       The exit status is 0 if each group has a leader, all voters vote, and no other\n"
-	  "       fault is found." },
+	  "       fault is found.\n"
+	  "       skip-alarms: an alarm of an application is only a warning." },
 	{ "recover", group_recover,
 	  "recover NAME [ jump N ] [ force ]\n"
 	  "       Make a new group out of the log of this node. Use this command only if a majority of\n"

@@ -81,7 +81,7 @@ void check_service(struct health *h)
 	    helper_stays_missing(h))
 		found_fault(h, IS_NO_HELPER, 0, "nothing trims the log: %s",
 			    h->stored ? "no helper runs" : "start \"paxosctl snapshot run\"");
-	if (h->stored && kv_is_down(h->name))
+	if (h->stored && kv_unit_state(h->name) == UNIT_DOWN)
 		found_fault(h, IS_KV_DOWN, 0, "the server paxos-kv is enabled, but does not run");
 	if ((serves && report_has_no_real_time(h->name)) ||
 	    (!h->stored && leader_unit_lacks_real_time(h->name)))
@@ -165,6 +165,8 @@ static void check_verdict(struct health *h)
 		for (kind = IS_PRIVATE; kind < KINDS; kind++) {
 			if (strcmp(v.finding[i].id, kind_id(kind)))
 				continue;
+			if (kind == IS_ALARM && h->skips_alarms)
+				v.finding[i].fault = false;
 			(v.finding[i].fault ? found_fault : found_warning)(h, IS_UNCHECKED, 0,
 				"the service's last check has found \"%s\"", kind_id(kind));
 		}

@@ -18,6 +18,7 @@ enum finding_kind {
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
+	IS_REPORTED, IS_ALARM,
 	IS_STATE_OVERTAKEN, IS_STATE_LOST, IS_STATE_ALONE, IS_BEGAN_LATE, IS_LATER_FORMAT,
 	IS_NO_HELPER, IS_NO_ROOM, IS_NOT_STORED, IS_UNIT_DISABLED, IS_CONF_DAMAGED, IS_KEY_DAMAGED,
 	IS_ACCESS_DAMAGED, IS_JOURNAL_GONE, IS_NOT_MOUNTED, IS_NO_MODULE, IS_OLD_SERVICE,
@@ -31,12 +32,14 @@ enum finding_kind {
  * @fault: it is a fault, and not only a warning
  * @node: the member that it concerns, and whose id ends @text; 0 = none
  * @text: the cause
+ * @remedy: replaces that of its kind, NULL = none
  */
 struct finding {
 	enum finding_kind kind;
 	bool fault;
 	uint32_t node;
 	char text[ERROR_MAX];
+	const char *remedy;
 };
 
 #define FINDINGS_MAX	(2 * PAXOS_NODE_MAX)
@@ -72,6 +75,7 @@ struct watch {
  * @hidden: this user cannot read the node's directory
  * @offline: the node has not read its journal, and so knows nothing else
  * @failing: an earlier group of the same command has a fault
+ * @skips_alarms: an alarm of an application is only a warning
  * @st: the group and its directory
  * @path: its path
  * @misplaced: its log has another address for this node
@@ -92,6 +96,7 @@ struct health {
 	bool hidden;
 	bool offline;
 	bool failing;
+	bool skips_alarms;
 	struct store st;
 	struct paxosnl_path path;
 	bool misplaced;
@@ -129,6 +134,7 @@ void check_drops(struct health *h);
 void check_tcp(struct health *h);
 void check_state(struct health *h);
 void check_rebuild(struct health *h);
+void check_applications(struct health *h);
 void check_service(struct health *h);
 void check_boot(struct health *h);
 bool group_appears(struct health *h);

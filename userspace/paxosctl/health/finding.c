@@ -112,6 +112,8 @@ static const struct {
 	[IS_FAILED] = { "application-failed",
 		"see the value with \"paxosctl log show %g from N to N\", correct the application, and start it on this host; if it is to stay down here, delete %d/failed",
 	},
+	[IS_REPORTED] = { "application-fault", "see the output of that application" },
+	[IS_ALARM] = { "application-alarm", "see the output of that application" },
 	[IS_NO_SESSIONS] = { "no-sessions",
 		"start a host that has a snapshot, and wait; if there is none, stop all clients and run \"paxosctl snapshot save %g force\"",
 	},
@@ -203,6 +205,10 @@ const char *finding_remedy(const struct health *h, const struct finding *f, char
 	char address[ADDRESS_MAX];
 	size_t used;
 
+	if (f->remedy) {
+		snprintf(text, ERROR_MAX, "%s", f->remedy);
+		return text;
+	}
 	if (!at)
 		return NULL;
 	for (*text = '\0'; *at; at++) {

@@ -19,6 +19,8 @@
 #define WATCH_MS	2200	/* a doubt must last so long; each member sends two HELLOs */
 #define WATCH_PAUSE	100
 
+static bool skips_alarms;
+
 #define ENTRY		"admin/repair.rst#%s"	/* where the manual explains an id */
 
 /* Look until no doubt is left. Returns 0 or the negative errno of the request for the group. */
@@ -67,6 +69,7 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 	h.name = name;
 	h.module = module;
 	h.failing = failing;
+	h.skips_alarms = skips_alarms;
 	h.stored = stored_are_for_here(ctl) && stored_exists(name);
 	*error = ctl->nl ? health_watch(&h) : -ENOENT;
 	if (*error && group_is_gone(*error) && listed && group_appears(&h))
@@ -82,6 +85,7 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 	if (!h.hidden && !h.offline) {
 		check_tcp(&h);
 		check_state(&h);
+		check_applications(&h);
 	}
 	check_service(&h);
 	check_boot(&h);
@@ -256,11 +260,13 @@ static int health_one(struct ctl *ctl, const char *name, const struct versions *
 /* Returns an exit code, EXIT_REFUSED if a group has a fault. */
 int group_health(struct ctl *ctl, int argc, char **argv)
 {
+	struct arg args[] = { { "skip-alarms", ARG_FLAG, &skips_alarms } };
 	struct versions module;
-	const char *name;
+	const char *name = NULL;
 	int rc;
 
-	rc = ctl_begin_any(ctl, argc, argv, &name);
+	rc = argc ? args_group(&argc, &argv, &name) : EXIT_DONE;
+	rc = rc ? : args_parse(argc, argv, args, ARRAY_SIZE(args)) ? : ctl_open(ctl);
 	if (rc)
 		return rc;
 	versions_read(&module, "");

@@ -18,12 +18,12 @@
 
 #include "netlink/nl.h"
 #include "service.h"
-#include "snapshot/snapshot.h"
+#include "snapshot/condition.h"
 #include "socket.h"
 #include "types/digest.h"
 
 #define WAIT_LOOK	50	/* ms between two looks at the files for PAXOS_ACCESS_WAIT */
-#define RUNNING_LOOK	1000	/* likewise, for PAXOS_ACCESS_RUNNING */
+#define RUNNING_LOOK	1000	/* likewise, for PAXOS_ACCESS_RUNNING and _REPORT */
 
 /* The rest of a user's connections stay free for requests that end. */
 #define WAITS_MAX	(CONNECTIONS_USER / 2)
@@ -371,6 +371,32 @@ static int answer_running(struct peer *p)
 	return 0;
 }
 
+static int peer_show_condition(struct peer *p, struct condition_slot *slot)
+{
+	struct condition c = { (uint32_t)p->request.instance };
+
+	if (p->request.op != PAXOS_ACCESS_REPORT || p->request.instance >= CONDITION_LEVELS)
+		return nl_error(p->st.nl, -EINVAL, "invalid report");
+	memcpy(&c.says, p->request.label, sizeof(c.says));
+	return store_init(&p->st, p->st.nl, p->st.name) ? : store_show_condition(&p->st, slot, &c);
+}
+
+/* Each further request on the connection replaces the report, and gets no reply. */
+static int answer_report(struct peer *p)
+{
+	struct condition_slot slot = { .fd = -1 };
+	int rc = peer_show_condition(p, &slot);
+	bool goes_on = !rc && peer_accept(p, 0);
+
+	while (goes_on && !rc) {
+		if (poll(&(struct pollfd){ p->fd, POLLIN }, 1, RUNNING_LOOK) > 0)
+			goes_on = !peer_receive(p, &p->request, sizeof(p->request));
+		rc = goes_on ? peer_show_condition(p, &slot) : 0;
+	}
+	store_end_saving(slot.fd);
+	return rc;
+}
+
 /* The lock lasts as long as the connection. Nothing waits for it. */
 static int answer_saving(struct peer *p)
 {
@@ -466,6 +492,8 @@ static int answer_request(struct peer *p)
 		return peer_may_stay(p) ? : peer_look(p) ? : answer_running(p);
 	case PAXOS_ACCESS_SAVE_FROZEN:
 		return peer_may_stay(p) ? : peer_look(p) ? : answer_save_frozen(p);
+	case PAXOS_ACCESS_REPORT:
+		return peer_may_stay(p) ? : answer_report(p);
 	default:
 		return nl_error(p->st.nl, -EOPNOTSUPP, "the service does not know this request");
 	}

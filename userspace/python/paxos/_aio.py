@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 from ._futures import patience, settle
 from ._handle import Handle
 from ._lock import BaseLock
-from ._types import Application, Claim, Info, Position, Receipt
+from ._types import Application, Claim, Health, Info, Position, Receipt
 
 T = TypeVar('T')
 AnyLock = TypeVar('AnyLock', bound='AsyncLock')
@@ -70,6 +70,9 @@ class AsyncLog:
 
     async def journaled(self) -> int:
         return await wrap_future(self._handle.journaled())
+
+    async def report(self, health: Health, text: str = '', remedy: str = '') -> None:
+        await wrap_future(self._handle.report(health, text, remedy))
 
     async def save(self) -> int:
         return await wrap_future(self._handle.save())

@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 from ._futures import patience
 from ._handle import Handle
 from ._lock import BaseLock
-from ._types import Application, Claim, Info, Position, Receipt
+from ._types import Application, Claim, Health, Info, Position, Receipt
 
 T = TypeVar('T')
 AnyLock = TypeVar('AnyLock', bound='Lock')
@@ -92,6 +92,10 @@ class Log:
     def journaled(self) -> int:
         """Return the instance up to which this node's journal has the log as decided."""
         return self._waiting().journaled().result()
+
+    def report(self, health: Health, text: str = '', remedy: str = '') -> None:
+        """Let "group health" show this until the next report or close(). apply() may call it."""
+        self._handle.report(health, text, remedy).result()
 
     def save(self) -> int:
         """Save a snapshot of the state machine, and return its instance."""

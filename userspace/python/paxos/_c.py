@@ -80,6 +80,7 @@ FUNCTIONS: dict[str, tuple[Any, ...]] = {
     'log_durable': (c_int, c_void_p, c_uint64),
     'log_durable_due': (ctypes.c_bool, c_void_p),
     'log_journaled': (c_int, c_void_p, POINTER(c_uint64)),
+    'log_report': (c_int, c_void_p, c_int, c_char_p, c_char_p),
     'log_stalled': (c_char_p, c_void_p),
     'log_info': (c_int, c_void_p, POINTER(Info)),
     'log_recovery': (c_int, c_void_p, POINTER(c_uint64)),

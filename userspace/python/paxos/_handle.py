@@ -24,7 +24,8 @@ from typing import Any, NamedTuple, TypeVar
 from . import _c
 from ._errors import Error, Failed, NoResult, NotKnown, Refused
 from ._futures import Promise, capture, logger, running
-from ._types import ALL_TOPICS, Application, Claim, Entry, Info, Position, Receipt, StateMachine
+from ._types import (ALL_TOPICS, Application, Claim, Entry, Health, Info, Position, Receipt,
+                     StateMachine)
 
 T = TypeVar('T')
 ERRORS = {_c.FAILED: Failed, _c.REFUSED: Refused, _c.NOT_KNOWN: NotKnown, _c.NO_RESULT: NoResult}
@@ -408,6 +409,19 @@ class Handle:
         if not isinstance(self.application, StateMachine) or not self._service.save:
             raise Failed(errno.EINVAL, 'the log has no state machine that saves')
         self.queue(job)
+
+    def report(self, health: Health, text: str, remedy: str) -> Future[None]:
+        arguments = Health(health), _c.text('text', text), _c.text('remedy', remedy)
+
+        def job(future: Future[None]) -> None:
+            self.check(self.lib.paxosnl_log_report(self.log, *arguments))
+            future.set_result(None)
+
+        if not self.is_own_thread():
+            return self.queue(job)
+        done: Future[None] = Future()
+        job(done)
+        return done
 
     def save(self) -> Future[int]:
         return self._begin(self.lib.paxosnl_log_save_begin, (), lambda _, saved: saved.instance)

@@ -3,10 +3,20 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
+from enum import IntEnum
 from typing import Any, BinaryIO, NamedTuple
 
 ALL_TOPICS = '*'
 File = BinaryIO
+
+
+class Health(IntEnum):
+    """How an application does. An alarm is a fault that all hosts have, and no restart cures."""
+
+    GOOD = 0
+    WARNING = 1
+    FAULT = 2
+    ALARM = 3
 
 
 class Position(NamedTuple):

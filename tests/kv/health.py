@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-2.0
+"""What "paxosctl group health" knows of the server's /health."""
+
+import json
+import signal
+import subprocess
+
+import ktap
+from gateway import Gateway
+from ktap import wait_for
+from servers import Etcd, Group, refuses
+
+VALUE = bytes(600_000)
+
+
+def reports(group, node):
+    """Return the faults that applications have reported, by their ids."""
+    done = group.ctl(node, "-j", "group", "health", "demo", check=False)
+    found = {fault["id"]: fault for fault in json.loads(done.stdout)[0]["faults"]
+             if "reports" in fault["fault"]}
+    assert done.returncode == 2 or not found
+    return found
+
+
+def shows(group, node, kind, text):
+    """Return the remedy."""
+    wait_for(lambda: text in reports(group, node).get(kind, {}).get("fault", ""))
+    assert not group[node].is_ready("/health")
+    return reports(group, node)[kind]["remedy"]
+
+
+def status(group, node, *words):
+    return group.ctl(node, "group", "health", "demo", *words, check=False).returncode
+
+
+def works(group):
+    for server in group.servers:
+        wait_for(lambda: status(group, server.node) == 0)
+        assert server.is_ready("/health")
+
+
+def full_store_is_an_alarm_that_holds_up_no_restart():
+    with Group() as group:
+        works(group)
+        group[1].tool("--set", "quota=1M")
+        group[1].call("Put", key=b"a", value=VALUE)
+        refuses(8, None, group[1].call, "Put", key=b"b", value=VALUE)
+        for server in group.servers:
+            remedy = shows(group, server.node, "application-alarm", "NOSPACE")
+            server.stop()
+            server.start()
+            wait_for(lambda: status(group, server.node, "skip-alarms") == 0)
+            assert status(group, server.node) == 2
+        assert "--set quota=" in remedy and "alarm disarm" in remedy
+        group[1].tool("--set", "quota=8M")
+        group[1].etcdctl("alarm", "disarm")
+        works(group)
+
+
+def unfinished_import_is_a_fault():
+    with Etcd() as etcd, Group(1) as group:
+        for key in (b"a", b"b", b"c"):
+            Gateway(etcd.url).call("Put", key=key, value=VALUE)
+        group[1].tool("--set", "quota=1M")
+        assert subprocess.run(group[1].tool_line("--import", etcd.url),
+                              capture_output=True).returncode
+        assert "--drop-import" in shows(group, 1, "application-fault", "unfinished import")
+        assert status(group, 1, "skip-alarms") == 2
+        group[1].tool("--drop-import")
+        works(group)
+
+
+def server_that_is_not_ready_is_a_fault():
+    with Group() as group:
+        group.cut(3)
+        shows(group, 3, "application-fault", "no answer from a leader")
+        group[3].stop(signal.SIGKILL)
+        wait_for(lambda: not reports(group, 3))
+        group[3].start(ready=False)
+        shows(group, 3, "application-fault", "is not ready")
+        group.heal(3)
+        works(group)
+
+
+ktap.run([full_store_is_an_alarm_that_holds_up_no_restart, unfinished_import_is_a_fault,
+          server_that_is_not_ready_is_a_fault])

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/*
+ * The file "conditions" has a slot for each application that tells "group health" how it does. The
+ * application locks the slot's first byte to own it, and then the byte 1 + its level. So a report
+ * ends with its process, and the level shows also if a full disk takes no text.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "condition.h"
+#include "netlink/nl.h"
+
+#define CONDITIONS	"conditions"
+#define SLOT		((off64_t)sizeof(struct condition_text))
+
+static int lock_bytes(int fd, short type, off64_t start, off64_t length)
+{
+	const struct flock64 lock = { .l_type = type, .l_start = start, .l_len = length };
+
+	return fcntl64(fd, F_OFD_SETLK, &lock) ? -errno : 0;
+}
+
+static int slot_claim(struct store *st, struct condition_slot *slot)
+{
+	char path[PATH_MAX];
+	int fd, rc;
+
+	/* This makes the directory and the file. */
+	fd = store_lock(st, CONDITIONS, LOCK_UN);
+	if (fd < 0)
+		return fd;
+	close(fd);
+	fd = open(store_path(st, CONDITIONS, path), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	if (fd < 0)
+		return store_error(st, -errno, "open", CONDITIONS);
+	for (slot->index = 0; slot->index < CONDITIONS_MAX; slot->index++) {
+		rc = lock_bytes(fd, F_WRLCK, slot->index * SLOT, 1);
+		if (rc != -EAGAIN)
+			break;
+	}
+	if (!rc) {
+		slot->fd = fd;
+		return 0;
+	}
+	close(fd);
+	if (rc == -EAGAIN)
+		return nl_errorf(st->nl, -EUSERS, "%d applications of this node report already",
+				 CONDITIONS_MAX);
+	return store_error(st, rc, "lock", CONDITIONS);
+}
+
+/* The new level is locked before the old one is unlocked, so a reader always finds one. */
+static int slot_fill(struct store *st, struct condition_slot *slot, const struct condition *c)
+{
+	const off64_t start = slot->index * SLOT;
+	const int unwritten = snapshot_write_at(slot->fd, &c->says, sizeof(c->says),
+						(uint64_t)start);
+	const int rc = lock_bytes(slot->fd, F_WRLCK, start + 1 + c->level, 1);
+	uint32_t level;
+
+	if (rc)
+		return store_error(st, rc, "lock", CONDITIONS);
+	for (level = 0; level < CONDITION_LEVELS; level++)
+		if (level != c->level)
+			lock_bytes(slot->fd, F_UNLCK, start + 1 + level, 1);
+	slot->shown = *c;
+	slot->is_whole = !unwritten;
+	return 0;
+}
+
+/*
+ * Show @c until store_end_saving(@slot->fd). Call this again each second, because the file may be
+ * deleted. @slot->fd is -1 at first.
+ */
+int store_show_condition(struct store *st, struct condition_slot *slot, const struct condition *c)
+{
+	struct stat file;
+
+	if (slot->fd >= 0 && !fstat(slot->fd, &file) && file.st_nlink)
+		return slot->is_whole && !memcmp(c, &slot->shown, sizeof(*c)) ? 0 :
+		       slot_fill(st, slot, c);
+	store_end_saving(slot->fd);
+	*slot = (struct condition_slot){ .fd = -1 };
+	return slot_claim(st, slot) ? : slot_fill(st, slot, c);
+}
+
+/* Returns false if no application has the slot. */
+static bool slot_read(int fd, unsigned int index, struct condition *c)
+{
+	struct flock64 lock = {
+		.l_type = F_WRLCK, .l_start = index * SLOT + 1, .l_len = CONDITION_LEVELS,
+	};
+
+	if (fcntl64(fd, F_OFD_GETLK, &lock) || lock.l_type == F_UNLCK || lock.l_len <= 0)
+		return false;
+	/* The kernel joins locks of neighbouring bytes, so the level is at the end. */
+	*c = (struct condition){ (uint32_t)(lock.l_start + lock.l_len - 2 - index * SLOT) };
+	if (pread64(fd, &c->says, sizeof(c->says), index * SLOT) != sizeof(c->says))
+		memset(&c->says, 0, sizeof(c->says));
+	c->says.text[PAXOSNL_REPORT_MAX] = '\0';
+	c->says.remedy[PAXOSNL_REPORT_MAX] = '\0';
+	return c->level < CONDITION_LEVELS;
+}
+
+/* Returns the number of conditions, -ENOENT if no application has ever reported, or an error. */
+int store_find_conditions(const struct store *st, struct condition all[CONDITIONS_MAX])
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, CONDITIONS, path),
+			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	unsigned int index;
+	int count = 0;
+
+	if (fd < 0)
+		return -errno;
+	for (index = 0; index < CONDITIONS_MAX; index++)
+		count += slot_read(fd, index, &all[count]);
+	close(fd);
+	return count;
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* What applications tell "group health" through paxosnl_log_report(). */
+#ifndef PAXOSNL_CONDITION_H
+#define PAXOSNL_CONDITION_H
+
+#include "snapshot.h"
+
+#define CONDITIONS_MAX		16
+#define CONDITION_LEVELS	(PAXOSNL_HEALTH_ALARM + 1)
+
+/* Both are padded with zeros. */
+struct condition_text {
+	char text[PAXOSNL_REPORT_MAX + 1];
+	char remedy[PAXOSNL_REPORT_MAX + 1];
+};
+
+struct condition {
+	uint32_t level;		/* enum paxosnl_health */
+	struct condition_text says;
+};
+
+/**
+ * struct condition_slot - the place of one application's condition
+ * @fd: holds the locks, or is the connection to the service that does; -1 = none
+ * @index: number of the slot
+ * @shown: the last condition that was passed on
+ * @is_whole: its text was written too
+ */
+struct condition_slot {
+	int fd;
+	unsigned int index;
+	struct condition shown;
+	bool is_whole;
+};
+
+int store_show_condition(struct store *st, struct condition_slot *slot, const struct condition *c);
+int store_find_conditions(const struct store *st, struct condition all[CONDITIONS_MAX]);
+
+#endif /* PAXOSNL_CONDITION_H */

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The health that applications report themselves, see paxosnl_log_report(). */
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+
+#include "check.h"
+#include "config/host.h"
+#include "snapshot/condition.h"
+
+#define ATTACH_MS	1500	/* a server that runs reaches a group that has just started */
+
+/* A writer of the group must not send commands to root's terminal, nor forge further lines. */
+static const char *printable(char *text)
+{
+	unsigned char *c;
+
+	for (c = (unsigned char *)text; *c; c++) {
+		if (c[0] == 0xc2 && c[1] >= 0x80 && c[1] < 0xa0)
+			memset(c, '?', 2);
+		else if (*c < ' ' || *c == 0x7f)
+			*c = ' ';
+	}
+	return text;
+}
+
+static void found_condition(struct health *h, struct condition *c)
+{
+	const bool alarm = c->level == PAXOSNL_HEALTH_ALARM;
+	const bool fault = alarm ? !h->skips_alarms : c->level == PAXOSNL_HEALTH_FAULT;
+	const size_t before = h->count;
+
+	(fault ? found_fault : found_warning)(h, alarm ? IS_ALARM : IS_REPORTED, 0,
+		"an application reports: %s",
+		*c->says.text ? printable(c->says.text) : "a text that it could not write");
+	if (*c->says.remedy && (fault || h->count > before))
+		h->finding[h->count - 1].remedy = printable(c->says.remedy);
+}
+
+/* After a boot, the group may work before the server has reached it. One of 0.3 never reports. */
+static bool kv_is_expected(const struct health *h)
+{
+	return h->stored && kv_unit_state(h->name) == UNIT_RUNS;
+}
+
+void check_applications(struct health *h)
+{
+	static struct condition all[CONDITIONS_MAX];
+	const uint64_t end = now_ms() + ATTACH_MS;
+	int count, i;
+
+	while (!(count = store_find_conditions(&h->st, all)) && kv_is_expected(h)) {
+		if (now_ms() >= end)
+			return found_fault(h, IS_KV_DOWN, 0,
+					   "the server paxos-kv runs, but has not reached the group");
+		poll(NULL, 0, 50);
+	}
+	if (count < 0 && count != -ENOENT)
+		found_warning(h, IS_REPORTED, 0, "cannot read the reports of applications in %s: %s",
+			      h->st.dir, strerror(-count));
+	for (i = 0; i < count; i++)
+		if (all[i].level != PAXOSNL_HEALTH_GOOD)
+			found_condition(h, &all[i]);
+}
