@@ -8,9 +8,10 @@ import tempfile
 import time
 
 import ktap
+from crowd import PREFIX
 from large import MIB, Start, Writers, fill, lose_store, read_back
 from rpc import Rpc
-from servers import Etcd, Group, cpu_ms, etcdctl_line, ports
+from servers import Etcd, Group, cpu_ms, etcdctl_line, ports, refuses
 
 LARGE = 1536 * MIB
 LONG = 1800
@@ -98,6 +99,7 @@ def full_store_is_read_back_after_a_restart():
         assert start.loading and "rebuilding" not in server.said()
         check_heap(start, count)
         read_back(server, count)
+        assert "too large" in refuses(8, None, server.call, "Range", **PREFIX).text
 
 
 ktap.run([rebuild_under_writes_grows_linearly, etcd_does_the_same,

@@ -247,6 +247,9 @@ static void begin_response(struct call *c, unsigned int status)
 
 void call_send_begin(struct call *c, size_t length)
 {
+	/* Protocol buffers allow no more, and the frame of gRPC has only four bytes for it. */
+	if (length > INT32_MAX)
+		call_fail(c, ERR_LONG_ANSWER);
 	if (c->ended)
 		return;
 	begin_response(c, 200);

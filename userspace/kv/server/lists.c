@@ -9,7 +9,6 @@
 #include "store/cursor.h"
 
 #define PROMPT_BYTES	(64 * KIB)	/* a longer answer waits for a step of its own */
-#define LIST_MAX	INT32_MAX	/* bytes of a message of protocol buffers */
 
 struct list {
 	struct job job;
@@ -110,10 +109,6 @@ static bool cursor_step(struct job *job, struct answer *part, size_t room)
 		cursor_measure(c, part, STEP_VISITS);
 		if (!c->measured || c->length > PROMPT_BYTES)
 			return true;
-	}
-	if (l->header.length + c->length > LIST_MAX) {
-		call_fail(job->call, ERR_LONG_ANSWER);
-		return false;
 	}
 	if (l->header.length) {
 		call_send_begin(job->call, l->header.length + c->length);
