@@ -5,7 +5,15 @@
 # *-etcd, etcd runs on the same disks, and the row is the median of three runs. NAME_run prints the
 # row NAME.
 
+# $kv_prefix is a command that starts the server. With $kv_user, that has no privileges.
 kv_at() {
+	local priority=${kv_prefix:-}
+
+	if [ -n "${kv_user:-}" ]; then
+		joined_host "$1" paxosctl -n "n$1" service allow g1 user "$kv_user" >&2 &&
+			install -d -o "$kv_user" "/tmp/disk.$1/kv" || return
+		priority+=" setpriv --reuid $kv_user --regid $kv_user --clear-groups"
+	fi
 	joined_host "$1" at "$1" paxos-kv --data "/tmp/disk.$1/kv" g1
 }
 
@@ -158,6 +166,15 @@ latency-kv_run() {
 	local rc=0
 
 	kv_latency_begin && latency_row latency-kv kv_scene || rc=1
+	latency_joined_end
+	return $rc
+}
+
+# The manual's setting for a busy host.
+latency-kv-rt_run() {
+	local rc=0
+
+	kv_prefix='chrt -R -f 1' kv_latency_begin && latency_row latency-kv-rt kv_scene || rc=1
 	latency_joined_end
 	return $rc
 }

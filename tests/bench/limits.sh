@@ -44,6 +44,7 @@ limits=(
 	'joined-idle			.idle_instructions_per_second <= 4500000'
 	'joined-idle			.memory_a_node <= 3500000'
 	'joined-idle			.process_memory_a_node <= 1300000'
+	'kv-put				cost <= 220000'
 	'catchup			.instructions_per_instance <= 2000'
 
 	# A/B is the figure of the row A, divided by that of B.
@@ -78,6 +79,12 @@ limits=(
 	'latency-burst			.scenes.quiet.worst <= 6500'
 	'pause-joined			.pauses_ms|.[length/2|floor] <= 120'
 	'latency-kv			.scenes.quiet.median <= 360'
+	'latency-kv			.scenes.loops.median <= 500'
+	'latency-kv			.scenes.loops.p99 <= 5000'
+	'latency-kv-rt			.scenes.loops.median <= 400'
+	'latency-kv-rt			.scenes.loops.p99 <= 500'
+	'offer-kv			.scenes.quiet.p99 <= 4000'
+	'offer-kv			.scenes.quiet.worst <= 12000'
 	'pause-kv			.pauses_ms|.[length/2|floor] <= 140'
 
 	# A learner slows the commits little. It was catching up during the whole run if it is still

@@ -46,8 +46,9 @@ offer_puts() {
 		ip netns exec "n$2" load etcd 3 1000 1 "$(count 15000 1)" 127.0.0.1
 }
 
+# shellcheck disable=SC2034	# kv.sh reads it
 offer-kv_run() {
-	local rc=0
+	local kv_user=65534 rc=0
 
 	cached kv_latency_begin && offer_puts offer-kv 1 && trimmed_past 5000 || rc=1
 	latency_joined_end
