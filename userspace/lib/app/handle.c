@@ -875,14 +875,14 @@ enum paxosnl_status paxosnl_log_serve(struct paxosnl_log *log,
 		return log_fail(log, EINVAL, "invalid size: expected sizeof(struct paxosnl_service)");
 	for (i = sizeof(*s); i < s->size; i++)
 		if (((const char *)s)[i])
-			return log_fail(log, E2BIG, "the service needs a later library");
+			return log_fail(log, E2BIG, "the application needs a later library");
 	if (s->name && (!*s->name || strlen(s->name) > PAXOSNL_NAME_MAX))
 		return log_fail(log, EINVAL, "invalid name: expected 1 to 255 bytes");
 	if (s->instance > INT64_MAX || (s->hash && !s->instance))
 		return log_fail(log, EINVAL, "invalid instance: expected paxosnl_log_instance()");
 	if (!s->apply || (s->save && !s->load) || (s->freeze && !s->save))
 		return log_fail(log, EINVAL,
-				"a service needs apply, save needs load, and freeze needs save");
+				"an application needs apply, save needs load, and freeze needs save");
 	app = (struct paxosnl_application){ .apply = s->apply, .topic = s->topic };
 	return log_follow(log, &app, s, data);
 }
@@ -910,12 +910,12 @@ enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instan
 	if (log_may_use(log))
 		return PAXOSNL_FAILED;
 	if (!r || !r->service.save)
-		return log_fail(log, EINVAL, "the handle has no service that saves");
+		return log_fail(log, EINVAL, "the handle has no application that saves");
 	if (r->service.instance && !r->service.hash)
-		return log_fail(log, EINVAL, "a service with durable positions needs its hash");
+		return log_fail(log, EINVAL, "durable positions need the hash of the state");
 	if (instance > paxosnl_log_instance(log)) {
 		failure_set(&log->last, PAXOSNL_FAILED, EINVAL,
-			    "invalid instance %" PRIu64 ": the service has got only to %" PRIu64,
+			    "invalid instance %" PRIu64 ": the application has got only to %" PRIu64,
 			    instance, paxosnl_log_instance(log));
 		return log_return(log, &log->last);
 	}
