@@ -915,7 +915,7 @@ enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instan
 		return log_fail(log, EINVAL, "durable positions need the hash of the state");
 	if (instance > paxosnl_log_instance(log)) {
 		failure_set(&log->last, PAXOSNL_FAILED, EINVAL,
-			    "invalid instance %" PRIu64 ": the application has got only to %" PRIu64,
+			    "invalid instance %" PRIu64 ": the application is only at %" PRIu64,
 			    instance, paxosnl_log_instance(log));
 		return log_return(log, &log->last);
 	}
