@@ -17,9 +17,11 @@ enum action { GRPC, GRPC_MORE, JSON, RAW, HANG_UP, VALUE, WAIT, FAULT, LONG_PUT,
 /* The first connection speaks HTTP/2, the second HTTP/1.1, and the others what the input says. */
 enum { H2, H1, CLIENTS = 4 };
 
-static const struct {
+struct path {
 	const char *grpc, *json;
-} paths[] = {
+};
+
+static const struct path paths[] = {
 	{ "/etcdserverpb.KV/Put", "kv/put" },
 	{ "/etcdserverpb.KV/Range", "kv/range" },
 	{ "/etcdserverpb.KV/Txn", "kv/txn" },
@@ -36,6 +38,20 @@ static const struct {
 	{ "/etcdserverpb.Maintenance/Status", "maintenance/status" },
 	{ "/paxoskv.Admin/Set", "auth/enable" },
 	{ "/paxoskv.Admin/Import", "none" },
+};
+
+static const struct path service_paths[] = {
+	{ "/v3lockpb.Lock/Lock", "lock/lock" },
+	{ "/v3lockpb.Lock/Unlock", "lock/unlock" },
+	{ "/v3electionpb.Election/Campaign", "election/campaign" },
+	{ "/v3electionpb.Election/Proclaim", "election/proclaim" },
+	{ "/v3electionpb.Election/Resign", "election/resign" },
+	{ "/v3electionpb.Election/Leader", "election/leader" },
+	{ "/v3electionpb.Election/Observe", "election/observe" },
+	{ "/etcdserverpb.Maintenance/Snapshot", "maintenance/snapshot" },
+	{ "/etcdserverpb.Maintenance/Hash", "maintenance/hash" },
+	{ "/etcdserverpb.Maintenance/HashKV", "maintenance/hashkv" },
+	{ "/etcdserverpb.Maintenance/Defragment", "maintenance/defragment" },
 };
 
 static int clients[CLIENTS];
@@ -147,15 +163,22 @@ static void put_long(struct bytes key, uint8_t size)
 	buffer_free(&put);
 }
 
+static const struct path *path_of(uint8_t argument)
+{
+	if (argument / 32 == 7)
+		return &service_paths[argument % 16 % ARRAY_SIZE(service_paths)];
+	return &paths[argument % ARRAY_SIZE(paths)];
+}
+
 static void act(enum action action, uint8_t argument, struct bytes b)
 {
 	switch (action) {
 	case GRPC:
-		return call_grpc(paths[argument % ARRAY_SIZE(paths)].grpc, b, argument & 16);
+		return call_grpc(path_of(argument)->grpc, b, argument & 16);
 	case GRPC_MORE:
 		return send_message(open_stream, b, argument & 16);
 	case JSON:
-		return call_json(paths[argument % ARRAY_SIZE(paths)].json, b);
+		return call_json(path_of(argument)->json, b);
 	case RAW:
 		return say_to(argument % CLIENTS, b.data, b.length);
 	case HANG_UP:
