@@ -1,22 +1,28 @@
 # SPDX-License-Identifier: GPL-2.0
 """Defragment, the hashes, and the files of "etcdctl snapshot save"."""
 
+import base64
 import concurrent.futures
 import contextlib
+import hashlib
 import itertools
+import json
 import os
+import pathlib
 import signal
 import subprocess
 import threading
 
 import ktap
-from gateway import Gateway
+from gateway import Gateway, Refused
 from ktap import wait_for
 from rpc import Rpc
-from servers import Etcd, Group, refuses
+from servers import Etcd, Group, ask, etcdctl_line, output, refuses
 
 MIB = 1 << 20
 ALL = {"key": b"\0", "range_end": b"\0"}
+
+STORED = pathlib.Path(__file__).with_name("saved-1.tar.xz")   # never change it
 
 
 def fill(server, prefix, megabytes):
@@ -114,5 +120,243 @@ def defragment_without_room_changes_nothing():
             subprocess.run(["umount", "--lazy", server.data], check=True)
 
 
-ktap.run([defragment_gives_space_back, defragment_goes_in_steps_beside_writes,
-          defragment_without_room_changes_nothing])
+def hash_outcomes(client):
+    """Tell for each answer which earlier one had its hash."""
+    hashes, told = [], []
+
+    def call(method, **fields):
+        try:
+            answer = client.call(method, **fields)
+        except Refused as error:
+            return told.append(error.args)
+        hashes.append(answer["hash"])
+        told.append(answer | {"hash": hashes.index(answer["hash"]),
+                              "header": answer["header"]["revision"]})
+
+    for value in (b"1", b"2", b"3"):
+        client.call("Put", key=b"a", value=value)
+    for revision in (0, 4, 3, 2, 5):
+        call("HashKV", revision=revision)
+    call("Hash")
+    call("Hash")
+    client.call("Put", key=b"b")
+    call("HashKV", revision=4)
+    call("Hash")
+    client.call("Compact", revision=3, physical=True)
+    client.call("Put", key=b"c")
+    call("HashKV", revision=2)
+    call("HashKV")
+    return told
+
+
+def hashes_answer_as_in_etcd():
+    for kind in (Rpc, Gateway):
+        with Etcd() as etcd, Group(1) as group:
+            theirs, ours = (hash_outcomes(kind(url)) for url in (etcd.url, group[1].url))
+            assert theirs == ours, (theirs, ours)
+            for url in (etcd.url, group[1].url):
+                answer = json.loads(Gateway(url).request("/v3/maintenance/hash", b"{}")[1])
+                assert isinstance(answer["hash"], int)
+
+
+def hashes(server):
+    return server.call("HashKV")["hash"], server.call("Hash")["hash"]
+
+
+def hashes_are_equal_on_all_servers():
+    with Group() as group:
+        fill(group[1], b"kept", 2)
+        group[3].stop()
+        group[1].tool("--set", "history=300")
+        with load(group[1], compacts=False):
+            group[3].start()
+            for _ in range(10):
+                first = group[1].call("HashKV")
+                for server in group.servers:
+                    assert first["hash"] == server.call(
+                        "HashKV", revision=first["header"]["revision"])["hash"]
+        revision = group[1].call("Put", key=b"last")["header"]["revision"]
+        before = hashes(group[1])
+        group[1].call("Compact", revision=revision - 3)
+        group.trim(1, 2, 3)
+        group[2].stop()
+        group[2].file.unlink()
+        group[2].start()
+        assert "loaded the snapshot" in group[2].said() and restarts_from_its_file(group[3])
+        after, = {hashes(server) for server in group.servers}
+        assert after[0] == before[0] and after[1] != before[1]
+        rows = json.loads(group[1].etcdctl("endpoint", "hashkv", "--cluster", "-w", "json"))
+        assert [row["HashKV"]["hash"] for row in rows] == [after[0]] * 3
+
+
+def hashes_differ_if_a_store_does():
+    def hashes_of(last=b"x", old=b"x", ttl=600, user=None):
+        with Group(1) as group:
+            server = group[1]
+            server.call("LeaseGrant", ID=1, TTL=ttl)
+            # The difference lies beyond the first step.
+            for value in (b"x", old, last):
+                server.call("Txn", success=[{"request_put": {"key": key, "value": data}} for
+                                            key, data in ((b"a", bytes(400_000)), (b"z", value))])
+            if user:
+                server.call("UserAdd", name=user, options={"no_password": True})
+            return hashes(server)
+
+    usual = hashes_of()
+    for fields, equal in (({}, [True, True]), ({"last": b"y"}, [False, False]),
+                          ({"old": b"y"}, [True, False]), ({"ttl": 601}, [True, False]),
+                          ({"user": "bob"}, [True, False])):
+        assert [a == b for a, b in zip(usual, hashes_of(**fields))] == equal, fields
+
+
+def save(server, *options):
+    path = server.data.with_suffix(".db")
+    assert "Snapshot saved" in server.etcdctl(*options, "snapshot", "save", path)
+    return path
+
+
+def check(path, status=0):
+    said = output(["paxos-kv", "--check", path], status)
+    return said if status else dict(line.split() for line in said.splitlines())
+
+
+def leases(server):
+    return {lease["ID"]: server.call("LeaseTimeToLive", ID=lease["ID"])["grantedTTL"]
+            for lease in server.call("LeaseLeases").get("leases", [])}
+
+
+def snapshot_under_load_is_of_one_revision():
+    with Group(2, log_size="64M") as group, Group(1, log_size="64M") as new:
+        group[1].tool("--set", "quota=300M")
+        group[1].tool("--set", "history=0")
+        fill(group[1], b"kept", 8)
+        group[1].call("Put", key=b"kept7.5x", value=bytes(1_500_000))
+        with load(group[1], compacts=False):
+            path = save(group[2])
+        found = check(path)
+        expected = everything(group[1], revision=int(found["revision"]))
+        assert int(found["keys"]) == len(expected)
+        new[1].tool("--import", path)
+        assert everything(new[1]) == expected
+        assert {kv["lease"]: 600 for kv in expected if "lease" in kv}.items() <= \
+            leases(new[1]).items()
+        assert "quota 314572800\nhistory 0\n" in new[1].tool("--show")
+        # E14
+        last = group[1].call("Put", key=b"last")["header"]["revision"]
+        assert new[1].call("Put", key=b"a")["header"]["revision"] > last + 10**9
+        refuses(11, None, new[1].call, "Range", key=b"a", revision=last)
+        assert "import into a new group" in new[1].tool("--import", path, status=2)
+
+
+def slow_snapshot_outlasts_deletion_and_compaction():
+    with Group(1, log_size="64M") as group, Group(1, log_size="64M") as new:
+        server = group[1]
+        fill(server, b"kept", 24)
+        expected = everything(server)
+        connection = Gateway(server.url).connect()
+        connection.request("POST", "/v3/maintenance/snapshot")
+        lines = connection.getresponse()
+        delete_and_compact(server, b"kept")
+        server.call("Defragment")
+        # The client has not read, so most of the keys cannot be on their way.
+        sent = server.metric("etcd_network_client_grpc_sent_bytes_total") - 24 * MIB
+        assert sent < 12 * MIB, sent
+        parts = [json.loads(line)["result"] for line in lines]
+        assert [n for n, part in enumerate(parts) if "remaining_bytes" not in part] == \
+            [len(parts) - 1]
+        path = server.data.with_suffix(".db")
+        path.write_bytes(b"".join(base64.b64decode(part["blob"]) for part in parts))
+        new[1].tool("--import", path)
+        assert everything(new[1]) == expected
+
+
+def snapshot_needs_no_quorum():
+    with Group() as group:
+        group[1].call("Put", key=b"a")
+        assert check(save(group[3]))["keys"] == "1"
+        group.cut(3)
+        wait_for(lambda: not group[3].metric("etcd_server_has_leader"))
+        ask(group[1], "Put", key=b"b")
+        assert check(save(group[3]))["keys"] == "1"
+
+
+def snapshot_restores_users_and_no_token():
+    with Group(1) as group, Group(1) as new:
+        for words in ("user add root:secret", "user add bob:word", "role add app",
+                      "role grant-permission app --prefix readwrite app/",
+                      "user grant-role bob app", "put app/a 1", "put b 2", "auth enable"):
+            group[1].etcdctl(*words.split())
+        token = group[1].call("Authenticate", name="bob", password="word")["token"]
+        bob = Rpc(group[1].url, token=token)
+        for method in ("Hash", "HashKV", "Defragment", "Snapshot"):
+            for client in (bob, Gateway(group[1].url, token=token)):
+                refuses(7, "etcdserver: permission denied", client.call, method)
+        path = save(group[1], "--user=root:secret")
+        assert check(path).items() >= {"users": "2", "logins": "on"}.items()
+        new[1].tool("--import", path)
+        refuses(3, "etcdserver: user name is empty", new[1].call, "Range", key=b"b")
+        refuses(16, None, Rpc(new[1].url, token=token).call, "Range", key=b"app/a")
+        assert new[1].etcdctl("--user=bob:word", "get", "app/a") == "app/a\n1\n"
+        assert "permission denied" in output(etcdctl_line(new[1].url, "--user=bob:word", "get",
+                                                          "b"), 1)
+
+
+def u5_snapshot_ends_when_logins_begin():
+    with Group(1, log_size="64M") as group:
+        fill(group[1], b"kept", 24)
+        connection = Gateway(group[1].url).connect()
+        connection.request("POST", "/v3/maintenance/snapshot")
+        lines = connection.getresponse()
+        for words in ("user add root:secret", "auth enable"):
+            group[1].etcdctl(*words.split())
+        assert "user name is empty" in json.loads(list(lines)[-1])["error"]["message"]
+
+
+def damaged_snapshot_is_refused_before_the_import():
+    with Etcd() as etcd, Group(1) as group, Group(1) as new:
+        assert check(save(group[1]))["keys"] == "0"
+        group[1].call("Put", key=b"a", value=b"value" * 300)
+        group[1].call("Put", key=b"b")
+        path = save(group[1])
+        good = path.read_bytes()
+
+        def summed(data):
+            return data[:-32] + hashlib.sha256(data[:-32]).digest()
+
+        flipped = [good[:at] + bytes([good[at] ^ 0x40]) + good[at + 1:]
+                   for at in (*range(20, 70), 900, len(good) - 33, len(good) - 1)]
+        for data in (*flipped, good[:30], good[:-32], good[:-1], good + b"\0",
+                     summed(good.replace(b"\n\1b", b"\n\1a"))):
+            path.write_bytes(data)
+            assert "is damaged" in check(path, 1), data
+        assert "is damaged" in new[1].tool("--import", path, status=1)
+        assert new[1].call("Put", key=b"a")["header"]["revision"] == 2
+        path.write_bytes(summed(good[:19] + b"\2" + good[20:]))
+        assert "later release" in check(path, 1)
+        path.write_bytes(b"")
+        assert "no file from" in check(path, 1)
+        assert "No such file" in check(path.with_name("absent"), 1)
+        output(etcdctl_line(etcd.url, "snapshot", "save", path))
+        assert "from etcd" in check(path, 1)
+        assert "from etcd" in new[1].tool("--import", path, status=1)
+
+
+def stored_snapshot_loads():
+    with Group(1) as group:
+        output(["tar", "-xf", STORED, "-C", group.dir.name])
+        group[1].tool("--import", f"{group.dir.name}/demo.db")
+        root = Rpc(group[1].url, token=group[1].call("Authenticate", name="root",
+                                                     password="secret")["token"])
+        assert everything(root) == [
+            {"key": b"app/a", "create_revision": 2, "mod_revision": 3, "version": 2, "value": b"2"},
+            {"key": b"b", "create_revision": 4, "mod_revision": 4, "version": 1, "lease": 7}]
+        assert leases(root) == {7: 600}
+        assert group[1].etcdctl("--user=bob:word", "get", "app/a") == "app/a\n2\n"
+
+
+ktap.run([hashes_answer_as_in_etcd, hashes_are_equal_on_all_servers, hashes_differ_if_a_store_does,
+          snapshot_under_load_is_of_one_revision, slow_snapshot_outlasts_deletion_and_compaction,
+          snapshot_needs_no_quorum, snapshot_restores_users_and_no_token,
+          u5_snapshot_ends_when_logins_begin, damaged_snapshot_is_refused_before_the_import,
+          stored_snapshot_loads, defragment_gives_space_back,
+          defragment_goes_in_steps_beside_writes, defragment_without_room_changes_nothing])

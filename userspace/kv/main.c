@@ -209,6 +209,9 @@ int main(int argc, char **argv)
 		else
 			admin_import(&options.from, &options.to);
 		break;
+	case CHECK:
+		admin_check(options.file);
+		break;
 	case RESET_ROOT:
 		admin_reset_root(options.server.group, options.to.password_file);
 		break;

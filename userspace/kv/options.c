@@ -20,6 +20,7 @@ static const char usage[] =
 	"       paxos-kv --import URL [SOURCE] [CLIENT]\n"
 	"       paxos-kv --import FILE [CLIENT]\n"
 	"       paxos-kv --drop-import [CLIENT]\n"
+	"       paxos-kv --check FILE\n"
 	"       paxos-kv --reset-root GROUP [--password-file FILE]\n"
 	"\n"
 	"Serve etcd's v3 API from a group, or send a command to a running server.\n"
@@ -46,7 +47,7 @@ enum id {
 	O_LISTEN, O_ADVERTISE, O_NAME, O_DATA, O_INSECURE, O_CONNECTIONS, O_PROGRESS, O_ETCD,
 	O_TOKEN_TTL, O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
 	O_USER, O_PASSWORD, O_FROM_USER, O_FROM_PASSWORD,
-	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_RESET_ROOT, O_HELP, O_VERSION, OPTIONS,
+	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_RESET_ROOT, O_CHECK, O_HELP, O_VERSION, OPTIONS,
 };
 
 static const struct {
@@ -79,6 +80,7 @@ static const struct {
 	[O_IMPORT] = { "import", true, IMPORT },
 	[O_DROP_IMPORT] = { "drop-import", false, DROP_IMPORT },
 	[O_RESET_ROOT] = { "reset-root", true, RESET_ROOT },
+	[O_CHECK] = { "check", true, CHECK },
 	[O_HELP] = { "help" },
 	[O_VERSION] = { "version" },
 };
@@ -245,6 +247,10 @@ void options_parse(struct options *o, int argc, char **argv)
 	if (o->task == SERVE) {
 		o->server.group = argv[optind];
 		return parse_server(o, given);
+	}
+	if (o->task == CHECK) {
+		o->file = given[O_CHECK];
+		return;
 	}
 	if (o->task == RESET_ROOT) {
 		o->server.group = given[O_RESET_ROOT];

@@ -8,7 +8,9 @@
 #define LISTENERS_MAX	8
 
 /* Bits, so that an option can belong to several. */
-enum task { SERVE = 1, SET = 2, SHOW = 4, IMPORT = 8, DROP_IMPORT = 16, RESET_ROOT = 32 };
+enum task {
+	SERVE = 1, SET = 2, SHOW = 4, IMPORT = 8, DROP_IMPORT = 16, RESET_ROOT = 32, CHECK = 64,
+};
 
 struct options {
 	enum task task;
@@ -19,7 +21,7 @@ struct options {
 	unsigned int connections;
 	struct endpoint to;	/* its files are also those of a server */
 	struct endpoint from;
-	const char *file;	/* to import in place of @from, or NULL */
+	const char *file;	/* to check, or to import in place of @from, or NULL */
 	Kv__Settings settings;
 };
 

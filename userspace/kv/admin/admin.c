@@ -11,7 +11,7 @@
 #include <time.h>
 
 #include "client.h"
-#include "store/store.h"
+#include "store/scan.h"
 
 #define PAGE_BYTES	(4 * MIB)	/* at which the pages from etcd stop growing */
 #define PAGE_KEYS	4096
@@ -52,13 +52,13 @@ void admin_show(const struct endpoint *to)
 	client_close(c);
 }
 
-static void send_step(const struct import *i, Kv__Import *step)
+void send_step(const struct import *i, Kv__Import *step)
 {
 	step->id = i->id;
 	client_call(i->to, IMPORT_PATH, step, &kv__header_response__descriptor);
 }
 
-static void import_begin(struct import *i, const struct endpoint *to)
+void import_begin(struct import *i, const struct endpoint *to)
 {
 	Kv__Import step = KV__IMPORT__INIT;
 
@@ -68,7 +68,7 @@ static void import_begin(struct import *i, const struct endpoint *to)
 	client_advise("the import is not complete: repeat it, or run \"paxos-kv --drop-import\"");
 }
 
-static void import_end(const struct import *i)
+void import_end(const struct import *i)
 {
 	Kv__Import step = KV__IMPORT__INIT;
 
@@ -251,10 +251,8 @@ static void keep_server_off(const char *path)
 
 static struct store *open_file(const char *path)
 {
-	struct store *s;
+	struct store *s = disk_is_sound(path) ? store_open(disk_open_to_read(path)) : NULL;
 
-	keep_server_off(path);
-	s = disk_is_sound(path) ? store_open(disk_open_to_read(path)) : NULL;
 	if (!s || !s->state.cluster)
 		die(EXIT_FAILED, "%s is no intact store of paxos-kv", path);
 	if (s->state.importing)
@@ -263,7 +261,7 @@ static struct store *open_file(const char *path)
 }
 
 /* E14: clients may have seen later revisions than the file has. A recovery takes the clock, too. */
-static int64_t revision_after(int64_t last)
+int64_t revision_after(int64_t last)
 {
 	struct timespec now;
 	int64_t clock;
@@ -277,7 +275,7 @@ static int64_t revision_after(int64_t last)
 
 static void copy_stored_keys(const struct import *i, struct store *s)
 {
-	const struct span all = { { (const uint8_t *)"", 1 }, { (const uint8_t *)"", 1 } };
+	const struct span all = span_of_all();
 	const struct key *k = key_first(s, all);
 	Kv__KeyValue *list[PAGE_KEYS];
 	const struct version *v;
@@ -303,7 +301,7 @@ static void copy_stored_keys(const struct import *i, struct store *s)
 	}
 }
 
-void admin_import_file(const char *path, const struct endpoint *to)
+static void import_store(const char *path, const struct endpoint *to)
 {
 	struct store *s = open_file(path);
 	struct import i = {
@@ -323,4 +321,11 @@ void admin_import_file(const char *path, const struct endpoint *to)
 	copy_stored_keys(&i, s);
 	import_end(&i);
 	store_close(s);
+}
+
+void admin_import_file(const char *path, const struct endpoint *to)
+{
+	keep_server_off(path);
+	if (!admin_restore(path, to))
+		import_store(path, to);
 }

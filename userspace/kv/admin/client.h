@@ -62,7 +62,17 @@ void admin_reset_root(const char *group, const char *password_file);
 void import_account(Kv__Import *step, void *import);
 void copy_accounts(struct import *i);
 
+/* restore.c */
+void admin_check(const char *path);
+/* Returns false, and does nothing, if the file is not from "etcdctl snapshot save". */
+bool admin_restore(const char *path, const struct endpoint *to);
+
 /* admin.c */
+void import_begin(struct import *i, const struct endpoint *to);
+void send_step(const struct import *i, Kv__Import *step);
+void import_end(const struct import *i);
+/* The revision at which the keys of a file with the revision @last go on. */
+int64_t revision_after(int64_t last);
 void admin_set(const struct endpoint *to, const Kv__Settings *settings);
 void admin_show(const struct endpoint *to);
 void admin_import(const struct endpoint *from, const struct endpoint *to);

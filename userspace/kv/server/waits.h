@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * What Lock and Election share. The candidates for NAME are the keys that begin with "NAME/", and
- * the one with the lowest create_revision has the turn. That is the recipe of etcd's clients.
+ * The candidates of the lock or election NAME are the keys that begin with "NAME/", and the one
+ * with the lowest create_revision has the turn. That is the recipe of etcd's clients.
  */
 #ifndef KV_WAITS_H
 #define KV_WAITS_H

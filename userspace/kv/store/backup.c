@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+/* Writing the parts of a saved file. */
 #include "backup.h"
 
 #define STEP_LEASES	1024

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
+/* A pass over keys that holds its revision, and remembers its place by a name. */
 #include "scan.h"
 
-void scan_open(struct scan *scan, struct store *s, struct span span, int64_t revision)
+void scan_open(struct scan *scan, struct store *s, struct span keys, int64_t revision)
 {
-	scan->span = span;
+	scan->span = keys;
 	scan->revision = revision;
 	scan->cluster = s->state.cluster;
 	scan->imported = s->state.imported;
 	scan->done = false;
-	buffer_set(&scan->next, span.key);
+	buffer_set(&scan->next, keys.key);
 	if (!hold_set(&scan->hold, s, revision))
 		hold_drop(&scan->hold);
 }

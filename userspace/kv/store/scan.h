@@ -20,8 +20,8 @@ struct scan {
 typedef void (*scan_cb)(struct scan *scan, const struct key *k, const struct version *v,
 			struct answer *a);
 
-/* @span has an end, and outlasts the scan. An open scan may begin again, at a later revision. */
-void scan_open(struct scan *scan, struct store *s, struct span span, int64_t revision);
+/* @keys has an end, and outlasts the scan. An open scan may begin again, at a later revision. */
+void scan_open(struct scan *scan, struct store *s, struct span keys, int64_t revision);
 void scan_close(struct scan *scan);
 /* Must precede each step. @s may be a store that has replaced the first one. */
 enum error scan_check(const struct scan *scan, const struct store *s);

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Checking and loading a file from "etcdctl snapshot save". */
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "client.h"
+#include "store/backup.h"
+
+#define BOLT_MAGIC	"\xed\xda\x0c\xed"	/* of etcd's files, at BACKUP_AT_VERSION */
+
+struct reader {
+	const char *path;
+	FILE *file;
+	crypto_hash_sha256_state sum;
+	uint64_t offset;
+	struct buffer bytes, last_key;
+	int64_t quota, history, revision;
+	int64_t keys;
+	size_t leases, users, roles;
+	bool logins;
+};
+
+static __noreturn void give_up(const struct reader *r, const char *why)
+{
+	die(EXIT_FAILED, "%s is damaged: %s, near byte %" PRIu64, r->path, why, r->offset);
+}
+
+static const uint8_t *take(struct reader *r, size_t length)
+{
+	uint8_t *to = buffer_reserve(&r->bytes, length);
+
+	if (fread(to, 1, length, r->file) != length) {
+		if (ferror(r->file))
+			die(EXIT_FAILED, "cannot read %s: %m", r->path);
+		give_up(r, "it ends too early");
+	}
+	crypto_hash_sha256_update(&r->sum, to, length);
+	r->offset += length;
+	return to;
+}
+
+/* Returns false if the file is of another kind. */
+static bool reader_open(struct reader *r, const char *path)
+{
+	uint8_t head[BACKUP_AT_QUOTA] = { 0 };
+
+	*r = (struct reader){ path, fopen(path, "re") };
+	if (!r->file || (!fread(head, sizeof(head), 1, r->file) && ferror(r->file)))
+		die(EXIT_FAILED, "cannot read %s: %m", path);
+	if (!memcmp(head + BACKUP_AT_VERSION, BOLT_MAGIC, 4))
+		die(EXIT_FAILED, "%s is from etcd: restore it there, and import from the URL",
+		    path);
+	if (memcmp(head, BACKUP_MAGIC, BACKUP_AT_VERSION))
+		return false;
+	if (number_get(head + BACKUP_AT_VERSION, 4) > BACKUP_VERSION)
+		die(EXIT_FAILED, "%s is of a later release: upgrade paxos-kv", path);
+	return true;
+}
+
+static void reader_close(struct reader *r)
+{
+	fclose(r->file);
+	buffer_free(&r->bytes);
+	buffer_free(&r->last_key);
+}
+
+static void read_head(struct reader *r)
+{
+	const uint8_t *head;
+
+	if (fseek(r->file, 0, SEEK_SET))
+		die(EXIT_FAILED, "cannot read %s: %m", r->path);
+	r->offset = 0;
+	crypto_hash_sha256_init(&r->sum);
+	head = take(r, BACKUP_HEAD);
+	r->quota = (int64_t)number_get(head + BACKUP_AT_QUOTA, 8);
+	r->history = (int64_t)number_get(head + BACKUP_AT_HISTORY, 8);
+	if (r->quota < QUOTA_MIN || r->quota > QUOTA_MAX || r->history < 0)
+		give_up(r, "its settings are not valid");
+}
+
+static void read_tail(struct reader *r)
+{
+	uint8_t sum[crypto_hash_sha256_BYTES];
+
+	take(r, (size_t)(-r->offset % BACKUP_BLOCK));
+	crypto_hash_sha256_final(&r->sum, sum);
+	crypto_hash_sha256_init(&r->sum);
+	if (memcmp(sum, take(r, sizeof(sum)), sizeof(sum)))
+		give_up(r, "its checksum is wrong");
+	if (fgetc(r->file) != EOF)
+		give_up(r, "it has bytes after its end");
+}
+
+static Kv__Import *read_step(struct reader *r, struct arena *arena)
+{
+	const size_t length = (size_t)number_get(take(r, BACKUP_LENGTH), BACKUP_LENGTH);
+	Kv__Import *step = NULL;
+	enum error error;
+
+	arena_free(arena);
+	if (length <= MESSAGE_MAX)
+		step = wire_unpack(arena, &kv__import__descriptor,
+				   (struct bytes){ take(r, length), length }, &error);
+	if (!step)
+		give_up(r, "a record is malformed");
+	return step;
+}
+
+static void count_step(Kv__Import *step, void *reader)
+{
+	struct reader *r = reader;
+	size_t i;
+
+	for (i = 0; i < step->n_kvs; i++) {
+		if (!import_key_is_valid(step->kvs[i], r->revision) ||
+		    bytes_compare(bytes_of(step->kvs[i]->key), buffer_bytes(&r->last_key)) <= 0)
+			give_up(r, "a key is not valid or out of order");
+		buffer_set(&r->last_key, bytes_of(step->kvs[i]->key));
+	}
+	r->keys += (int64_t)step->n_kvs;
+	r->leases += step->n_leases;
+	r->users += step->n_users;
+	r->roles += step->n_roles;
+}
+
+/* Calls @add with each step between the first and the last. */
+static void read_all(struct reader *r, void (*add)(Kv__Import *step, void *data), void *data)
+{
+	struct arena arena = { NULL };
+	Kv__Import *step;
+
+	read_head(r);
+	step = read_step(r, &arena);
+	if (step->step != KV__IMPORT__STEP__BEGIN || step->revision < 1)
+		give_up(r, "it has no revision");
+	r->revision = step->revision;
+	while ((step = read_step(r, &arena))->step == KV__IMPORT__STEP__ADD)
+		add(step, data);
+	if (step->step != KV__IMPORT__STEP__END || step->count != r->keys)
+		give_up(r, "keys are missing");
+	r->logins = step->logins;
+	arena_free(&arena);
+	read_tail(r);
+}
+
+void admin_check(const char *path)
+{
+	struct reader r;
+
+	if (!reader_open(&r, path))
+		die(EXIT_FAILED, "%s is no file from \"etcdctl snapshot save\"", path);
+	read_all(&r, count_step, &r);
+	printf("revision %" PRId64 "\nkeys %" PRId64 "\nleases %zu\n", r.revision, r.keys,
+	       r.leases);
+	printf("users %zu\nroles %zu\nlogins %s\n", r.users, r.roles, r.logins ? "on" : "off");
+	printf("quota %" PRId64 "\nhistory %" PRId64 "\n", r.quota, r.history);
+	reader_close(&r);
+}
+
+static void copy_settings(const struct reader *r, struct client *to)
+{
+	const Kv__Empty nothing = KV__EMPTY__INIT;
+	const Kv__ShowResponse *now = client_call(to, "/paxoskv.Admin/Show", &nothing,
+						  &kv__show_response__descriptor);
+	Kv__Settings setting = KV__SETTINGS__INIT;
+
+	setting.is_case = KV__SETTINGS__IS_QUOTA;
+	setting.quota = MAX(now->quota, r->quota);
+	client_call(to, "/paxoskv.Admin/Set", &setting, &kv__header_response__descriptor);
+	setting.is_case = KV__SETTINGS__IS_HISTORY;
+	setting.history = r->history;
+	client_call(to, "/paxoskv.Admin/Set", &setting, &kv__header_response__descriptor);
+}
+
+static void load_step(Kv__Import *step, void *import)
+{
+	if (step->n_users + step->n_roles == 1)
+		import_account(step, import);
+	else
+		send_step(import, step);
+}
+
+/* The file is read twice, so that a damaged one leaves the store as it is. */
+bool admin_restore(const char *path, const struct endpoint *to)
+{
+	struct import i = { .id = random_id() };
+	struct reader r;
+	const bool is_backup = reader_open(&r, path);
+
+	if (is_backup) {
+		read_all(&r, count_step, &r);
+		i.revision = revision_after(r.revision);
+		i.keys = r.keys;
+		i.leases = r.leases;
+		i.logins = r.logins;
+		import_begin(&i, to);
+		copy_settings(&r, i.to);
+		read_all(&r, load_step, &i);
+		import_end(&i);
+	}
+	reader_close(&r);
+	return is_backup;
+}
