@@ -26,6 +26,7 @@ paxos-core := \
 	kmod/core/member/base.o \
 	kmod/core/member/bootstrap.o \
 	kmod/core/member/change.o \
+	kmod/core/member/encryption.o \
 	kmod/core/member/features.o \
 	kmod/core/member/health.o \
 	kmod/core/member/hello.o \
@@ -64,6 +65,7 @@ paxos-core := \
 	kmod/core/types/reason.o \
 	kmod/core/types/value.o \
 	kmod/core/wire/bundle.o \
+	kmod/core/wire/cipher.o \
 	kmod/core/wire/decode.o \
 	kmod/core/wire/encode.o \
 	kmod/core/wire/liveness.o \
@@ -81,6 +83,7 @@ paxos-kernel := \
 	kmod/control/submit.o \
 	kmod/group/addr.o \
 	kmod/group/backlog.o \
+	kmod/group/cipher.o \
 	kmod/group/demux.o \
 	kmod/group/group.o \
 	kmod/group/memory.o \

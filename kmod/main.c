@@ -8,6 +8,7 @@
 #include "control/config.h"
 #include "control/machine.h"
 #include "group/backlog.h"
+#include "group/cipher.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "group/quota.h"
@@ -104,6 +105,8 @@ static int __init paxos_init(void)
 	if (err)
 		goto disk;
 	paxos_universal_init();
+	/* The members must know that this node can encrypt before one of them begins to. */
+	paxos_cipher_load();
 	err = register_pernet_subsys(&net_ops);
 	if (err)
 		goto quota;
@@ -121,6 +124,7 @@ machine:
 net:
 	unregister_pernet_subsys(&net_ops);
 quota:
+	paxos_cipher_uninit();
 	paxos_universal_uninit();
 	paxos_quota_uninit();
 disk:
@@ -143,6 +147,7 @@ static void __exit paxos_exit(void)
 	paxos_netlink_uninit();
 	paxos_machine_uninit();
 	unregister_pernet_subsys(&net_ops);
+	paxos_cipher_uninit();
 	paxos_universal_uninit();
 	paxos_quota_uninit();
 	paxos_disk_uninit();

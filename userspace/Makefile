@@ -101,7 +101,7 @@ module_sources := $(wildcard $(addprefix $(top)/kmod/,core/*.c core/*/*.c netlin
 	$(patsubst %,$(top)/kmod/%.c,run $(addprefix control/,channel config follow lend owner submit) \
 		$(addprefix output/,complete nlmsg notify) $(addprefix group/,group memory stats))
 node_objects := $(patsubst $(top)/%.c,$(build)/obj/nodes/%.o, \
-	$(module_sources) $(wildcard $(here)sandbox/*.c))
+	$(module_sources) $(wildcard $(here)sandbox/*.c) $(here)port/cipher.c)
 # As in the kernel, they are always optimized.
 node_flags := $(filter-out $(warnings) -I$(here)lib -Werror=format% -O%,$(flags)) -O2 $(werror) \
 	-fno-strict-aliasing -fno-lto \

@@ -13,6 +13,7 @@
 #include "config.h"
 #include "core/journal/ring.h"
 #include "group/backlog.h"
+#include "group/cipher.h"
 #include "group/group.h"
 #include "group/memory.h"
 #include "group/pernet.h"
@@ -129,6 +130,17 @@ static int check_dscp(u32 dscp, struct netlink_ext_ack *extack)
 	return refuse_number(extack, "invalid dscp: expected 0 to 63", dscp);
 }
 
+static int load_cipher(struct netlink_ext_ack *extack)
+{
+	const int err = paxos_cipher_load();
+
+	if (!err || err == -ENOMEM)
+		return err;
+	paxos_extack_text(extack,
+			  "encrypt needs the kernel's module chacha20poly1305, which is missing or forbidden, as in FIPS mode");
+	return -EOPNOTSUPP;
+}
+
 static int check_params(struct net *net, const struct paxos_group_params *p,
 			struct netlink_ext_ack *extack)
 {
@@ -157,8 +169,13 @@ static int check_params(struct net *net, const struct paxos_group_params *p,
 		paxos_extack_text(extack, "invalid quorum: at most 15 voters");
 		return -ERANGE;
 	}
+	if (p->encrypt && !p->key) {
+		paxos_extack_text(extack, "encrypt needs a key, but auth is none");
+		return -EINVAL;
+	}
 	return check_timing(&p->timing, extack) ? : check_dscp(p->marks.dscp, extack) ? :
-	       check_log_size(p->log_size, p->window, p->window_bytes, extack);
+	       check_log_size(p->log_size, p->window, p->window_bytes, extack) ? :
+	       (p->encrypt ? load_cipher(extack) : 0);
 }
 
 static void make_key(struct paxos_key *key, const u8 *secret)
@@ -188,9 +205,11 @@ static int init_core(struct paxos_group *group, const struct paxos_group_params 
 		.timeout_max = p->timing.timeout_max,
 		.boot = 1,
 		.manual = p->manual_return,
+		.encrypt = p->encrypt,
 		.release.version = PAXOS_VERSION,
 		.release.features = PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH |
 				    PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR |
+				    (paxos_cipher_get() ? PAXOS_FEATURE_ENCRYPT : 0) |
 				    (paxos_universal_exists() ? PAXOS_FEATURE_UNIVERSAL : 0),
 	};
 	u32 dir_size = paxos_log_dir_size(p->log_size, p->window);
@@ -438,6 +457,29 @@ static int step_key(struct paxos_group *group, struct paxos_event *event,
 	return paxos_group_step(group, event);
 }
 
+static void explain_event(const struct paxos_event *event, struct netlink_ext_ack *extack)
+{
+	if (event->node)
+		paxos_extack_format(extack, event->why, "%s: node %u", event->why, event->node);
+	else
+		paxos_extack_text(extack, event->why);
+}
+
+/* With @check, nothing changes. Without it, the members are not checked again. */
+static int step_encrypt(struct paxos_group *group, const struct paxos_group_change *change,
+			bool check, struct netlink_ext_ack *extack)
+{
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_ENCRYPT,
+		.encrypt = { *change->encrypt, change->force || !check, check },
+	};
+	const int err = paxos_group_step(group, &event);
+
+	if (err)
+		explain_event(&event, extack);
+	return err;
+}
+
 static int set_key(struct paxos_group *group, const struct paxos_group_change *change,
 		   struct netlink_ext_ack *extack)
 {
@@ -456,11 +498,7 @@ static int set_key(struct paxos_group *group, const struct paxos_group_change *c
 	memzero_explicit(&key, sizeof(key));
 	if (err) {
 		kfree(file);
-		if (event.node)
-			paxos_extack_format(extack, event.why, "%s: node %u", event.why,
-					    event.node);
-		else
-			paxos_extack_text(extack, event.why);
+		explain_event(&event, extack);
 		return err;
 	}
 	spin_lock_bh(&group->lock);
@@ -496,6 +534,8 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 	}
 	fill_timing(&t, c->heartbeat, c->timeout_min, c->timeout_max);
 	err = check_timing(&t, extack) ? : check_dscp(marks.dscp, extack);
+	if (!err && change->encrypt)
+		err = step_encrypt(group, change, true, extack);
 	if (!err && change->log_size)
 		err = set_log_size(group, change->log_size, extack);
 	if (!err && change->key) {
@@ -504,6 +544,8 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 		if (err && change->log_size)
 			set_log_size(group, log_size, NULL);
 	}
+	if (!err && change->encrypt)
+		err = step_encrypt(group, change, false, extack);
 	if (err)
 		return err;
 	if (change->trimming.policy) {
@@ -520,7 +562,7 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 }
 
 /**
- * paxos_group_set - change the log size, trim policy, timing, key or marks of a group
+ * paxos_group_set - change the log size, trim policy, timing, key, marks or encryption of a group
  * @group: the group
  * @change: the changes
  * @extack: set to the reason on failure
@@ -533,8 +575,10 @@ static int change_group(struct paxos_group *group, const struct paxos_group_chan
 int paxos_group_set(struct paxos_group *group, const struct paxos_group_change *change,
 		    struct netlink_ext_ack *extack)
 {
-	int err;
+	int err = change->encrypt && *change->encrypt ? load_cipher(extack) : 0;
 
+	if (err)
+		return err;
 	mutex_lock(&group->home->mutex);
 	err = change_group(group, change, extack);
 	mutex_unlock(&group->home->mutex);

@@ -61,6 +61,7 @@ struct paxos_timing {
  *	its memory
  * @key: the key, PAXOS_KEY_LEN bytes; NULL = datagrams are not authenticated ("auth none")
  * @key_file: path that the key was read from, NULL = unknown
+ * @encrypt: true if the node is to send and take only encrypted datagrams
  * @journal: true if the group has a journal
  * @journal_fd: file descriptor of the journal in the calling process
  * @journal_file: path of the journal, NULL = unknown
@@ -86,6 +87,7 @@ struct paxos_group_params {
 	bool manual_return;
 	const u8 *key;
 	const char *key_file;
+	bool encrypt;
 	bool journal;
 	u32 journal_fd;
 	const char *journal_file;
@@ -98,9 +100,11 @@ struct paxos_group_params {
  * @trimming: when the log is to be trimmed; policy 0 = no change
  * @key: PAXOS_KEY_LEN bytes of a new key, NULL = no change
  * @key_file: path that the key was read from, NULL = unknown
- * @force: immediately refuse datagrams that use the old key, even if some members lack the new key
+ * @force: immediately refuse datagrams that use the old key, even if some members lack the new key;
+ *	and set @encrypt even if some members cannot encrypt
  * @dscp: code point of the packets, NULL = no change
  * @fwmark: mark of the packets, NULL = no change
+ * @encrypt: 1 or 0 for the setting "encrypt", NULL = no change
  */
 struct paxos_group_change {
 	u64 log_size;
@@ -111,6 +115,7 @@ struct paxos_group_change {
 	bool force;
 	const u32 *dscp;
 	const u32 *fwmark;
+	const u32 *encrypt;
 };
 
 int paxos_group_add(struct paxos_net *home, const struct paxos_group_params *params,

@@ -6,6 +6,7 @@
 #include "fetch.h"
 #include "leader/heartbeat.h"
 #include "member/bootstrap.h"
+#include "member/encryption.h"
 #include "member/features.h"
 #include "member/hold.h"
 #include "order.h"
@@ -22,6 +23,7 @@
 #include "state/path.h"
 #include "state/submission.h"
 #include "types/ballot.h"
+#include "wire/cipher.h"
 
 /*
  * P8, P24: some messages may come only from a voter, for example PREPARE and ACCEPT. Check that the
@@ -81,6 +83,9 @@ static enum paxos_reason check_sender(struct paxos_core *core, const struct paxo
 	peer = paxos_core_peer(core, h->sender);
 	if (!peer->present)
 		return PAXOS_REASON_NO_MEMBER;
+	/* P43 */
+	if (core->config.encrypt && !h->encrypted && paxos_cipher_covers(msg->type))
+		return paxos_encryption_refuse(core, h);
 	if (paxos_wire_is_greeting(msg->type))
 		return PAXOS_REASON_OK;
 	if (!paxos_core_has_identity(core))

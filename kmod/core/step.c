@@ -15,6 +15,7 @@
 #include "member/base.h"
 #include "member/bootstrap.h"
 #include "member/change.h"
+#include "member/encryption.h"
 #include "member/hold.h"
 #include "member/recover.h"
 #include "member/voters.h"
@@ -166,6 +167,8 @@ static void handle_event(struct paxos_core *core, struct paxos_event *ev, struct
 		return paxos_bootstrap_ask_members(core, ob);
 	case PAXOS_EVENT_KEY:
 		return ev->key.key ? paxos_rekey_begin(core, ev) : paxos_rekey_prepare(core, ev);
+	case PAXOS_EVENT_ENCRYPT:
+		return paxos_encryption_set(core, ev, ob);
 	default:
 		paxos_acceptor_tick(core, ob);
 		paxos_bootstrap_tick(core, ob);
@@ -317,6 +320,7 @@ u32 paxos_step(struct paxos_core *core, struct paxos_event *ev, struct paxos_out
 	core->submissions.fresh = NULL;
 	core->flows.queued = ev->queued;
 	core->flows.measured = 0;
+	ob->overhead = core->overhead;
 	paxos_pool_drain(core->log.pool);
 	handle_event(core, ev, ob);
 	if (paxos_leader_is_outbid(core))

@@ -6,6 +6,7 @@
 #include <net/sock.h>
 
 #include "core/wire/bundle.h"
+#include "group/cipher.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "group/scratch.h"
@@ -88,8 +89,21 @@ static enum paxos_reason linearize(struct arrival *a)
 	return a->data ? PAXOS_REASON_OK : PAXOS_REASON_SHORT;
 }
 
-static enum paxos_reason check_tag(const struct arrival *a)
+static enum paxos_reason open_message(struct arrival *a)
 {
+	const u8 *data = a->data;
+	enum paxos_reason reason;
+
+	reason = paxos_cipher_open(paxos_cipher_get(), &a->group->core.keys, &data, a->bytes);
+	a->data = data;
+	return reason;
+}
+
+/* If the message is encrypted, @a->data then points to a copy in the clear. */
+static enum paxos_reason check_tag(struct arrival *a)
+{
+	if (paxos_cipher_is_used(a->data))
+		return open_message(a);
 	return paxos_keyring_check(&a->group->core.keys, &paxos_scratch()->subkeys, a->data,
 				   a->bytes);
 }
@@ -99,7 +113,7 @@ static enum paxos_reason check_tag(const struct arrival *a)
  * a HELLO with a valid tag, a second host may be using the same node id. Record the possible twin,
  * so that the operator can see it. Take no other action, because the datagram may be just a replay.
  */
-static void note_twin(const struct arrival *a, struct paxos_peer_link *link)
+static void note_twin(struct arrival *a, struct paxos_peer_link *link)
 {
 	u64 incarnation;
 

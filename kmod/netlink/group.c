@@ -239,6 +239,7 @@ static int get_params(struct genl_info *info, struct paxos_group_params *params)
 	params->quorum_2 = quorum_2;
 	params->quorum_fast = quorum_fast;
 	params->fast = nla_get_flag(attrs[PAXOS_A_GROUP_FAST]);
+	params->encrypt = attrs[PAXOS_A_GROUP_ENCRYPT] && nla_get_u32(attrs[PAXOS_A_GROUP_ENCRYPT]);
 	return error;
 }
 
@@ -299,7 +300,7 @@ int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 	const bool changes = attrs[PAXOS_A_GROUP_LOG_SIZE] || attrs[PAXOS_A_GROUP_HEARTBEAT] ||
 			     attrs[PAXOS_A_GROUP_TIMEOUT_MIN] || attrs[PAXOS_A_GROUP_TRIM_POLICY] ||
 			     attrs[PAXOS_A_GROUP_KEEP] || attrs[PAXOS_A_GROUP_DSCP] ||
-			     attrs[PAXOS_A_GROUP_FWMARK] ||
+			     attrs[PAXOS_A_GROUP_FWMARK] || attrs[PAXOS_A_GROUP_ENCRYPT] ||
 			     attrs[PAXOS_A_GROUP_TIMEOUT_MAX] || attrs[PAXOS_A_GROUP_KEY];
 	const bool moves = attrs[PAXOS_A_GROUP_IPV4] || attrs[PAXOS_A_GROUP_IPV6] ||
 			   attrs[PAXOS_A_GROUP_PORT];
@@ -322,6 +323,7 @@ int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 					"no change: set log-size, trim-policy, a time, a mark, the key or the local address");
 	change.dscp = get_optional(info, PAXOS_A_GROUP_DSCP);
 	change.fwmark = get_optional(info, PAXOS_A_GROUP_FWMARK);
+	change.encrypt = get_optional(info, PAXOS_A_GROUP_ENCRYPT);
 	change.force = nla_get_flag(attrs[PAXOS_A_GROUP_FORCE]);
 	error = get_key(info, &change.key, &change.key_file) ? :
 		get_log_size(info, &change.log_size) ? :

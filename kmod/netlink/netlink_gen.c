@@ -18,7 +18,7 @@ static const struct nla_policy paxos_group_get_nl_policy[PAXOS_A_GROUP_NAME + 1]
 };
 
 /* PAXOS_CMD_GROUP_NEW - do */
-static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_PUBLIC_PORT + 1] = {
+static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_ENCRYPT + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_GROUP_NODE] = NLA_POLICY_RANGE(NLA_U32, 1, PAXOS_NODE_MAX),
@@ -51,10 +51,11 @@ static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_PUBLIC_PO
 	[PAXOS_A_GROUP_PUBLIC_IPV4] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_PUBLIC_IPV6] = NLA_POLICY_EXACT_LEN(16),
 	[PAXOS_A_GROUP_PUBLIC_PORT] = { .type = NLA_U16, },
+	[PAXOS_A_GROUP_ENCRYPT] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
 /* PAXOS_CMD_GROUP_SET - do */
-static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_PUBLIC_PORT + 1] = {
+static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_ENCRYPT + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_GROUP_IPV4] = { .type = NLA_U32, },
@@ -76,6 +77,7 @@ static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_PUBLIC_PO
 	[PAXOS_A_GROUP_PUBLIC_IPV6] = NLA_POLICY_EXACT_LEN(16),
 	[PAXOS_A_GROUP_PUBLIC_PORT] = { .type = NLA_U16, },
 	[PAXOS_A_GROUP_JOURNAL_SIZE] = { .type = NLA_U64, },
+	[PAXOS_A_GROUP_ENCRYPT] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
 /* PAXOS_CMD_GROUP_DEL - do */
@@ -286,11 +288,12 @@ static const struct nla_policy paxos_base_set_nl_policy[PAXOS_A_SNAPSHOT_BASE + 
 };
 
 /* PAXOS_CMD_TRANSFER_KEY_GET - do */
-static const struct nla_policy paxos_transfer_key_get_nl_policy[PAXOS_A_SNAPSHOT_KEY_ID + 1] = {
+static const struct nla_policy paxos_transfer_key_get_nl_policy[PAXOS_A_SNAPSHOT_ENCRYPTED + 1] = {
 	[PAXOS_A_SNAPSHOT_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_SNAPSHOT_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_SNAPSHOT_NONCES] = NLA_POLICY_EXACT_LEN(PAXOS_NONCES_LEN),
 	[PAXOS_A_SNAPSHOT_KEY_ID] = { .type = NLA_U32, },
+	[PAXOS_A_SNAPSHOT_ENCRYPTED] = { .type = NLA_FLAG, },
 };
 
 /* PAXOS_CMD_GROUP_FAST - do */
@@ -332,14 +335,14 @@ const struct genl_ops paxos_nl_ops[34] = {
 		.cmd		= PAXOS_CMD_GROUP_NEW,
 		.doit		= paxos_nl_group_new_doit,
 		.policy		= paxos_group_new_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_PUBLIC_PORT,
+		.maxattr	= PAXOS_A_GROUP_ENCRYPT,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
 		.cmd		= PAXOS_CMD_GROUP_SET,
 		.doit		= paxos_nl_group_set_doit,
 		.policy		= paxos_group_set_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_PUBLIC_PORT,
+		.maxattr	= PAXOS_A_GROUP_ENCRYPT,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
@@ -538,7 +541,7 @@ const struct genl_ops paxos_nl_ops[34] = {
 		.cmd		= PAXOS_CMD_TRANSFER_KEY_GET,
 		.doit		= paxos_nl_transfer_key_get_doit,
 		.policy		= paxos_transfer_key_get_nl_policy,
-		.maxattr	= PAXOS_A_SNAPSHOT_KEY_ID,
+		.maxattr	= PAXOS_A_SNAPSHOT_ENCRYPTED,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{

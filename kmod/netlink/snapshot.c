@@ -135,16 +135,24 @@ int paxos_nl_entry_restore_doit(struct sk_buff *skb, struct genl_info *info)
 static int put_transfer_key(struct sk_buff *reply, struct genl_info *info, const u8 *nonces)
 {
 	const struct nlattr *wanted = info->attrs[PAXOS_A_SNAPSHOT_KEY_ID];
+	const bool encrypted = nla_get_flag(info->attrs[PAXOS_A_SNAPSHOT_ENCRYPTED]);
 	struct paxos_group *group = paxos_nl_group(info);
 	u8 key[PAXOS_KEY_LEN];
-	bool found;
+	bool found, encrypts;
 	int error;
 	u32 id;
 
 	spin_lock_bh(&group->lock);
 	id = wanted ? nla_get_u32(wanted) : paxos_keyring_sends(&group->core.keys)->id;
 	found = paxos_rekey_derive(&group->core, id, nonces, key);
+	encrypts = group->core.overhead;
 	spin_unlock_bh(&group->lock);
+	/* P43: this also stops the programs of a release that cannot encrypt. */
+	if (encrypts && !encrypted) {
+		memzero_explicit(key, sizeof(key));
+		return paxos_nl_refuse(info->extack, -EPROTONOSUPPORT, NULL,
+				       "the group is encrypted, but this transfer is not");
+	}
 	if (!found)
 		return paxos_nl_refuse(info->extack, -ENOKEY, wanted,
 				       "the group accepts no key with this id");

@@ -11,6 +11,7 @@
 #include "core/journal/ring.h"
 #include "core/member/bootstrap.h"
 #include "core/member/change.h"
+#include "core/member/encryption.h"
 #include "core/replica/catchup.h"
 #include "core/replica/rekey.h"
 #include "group/group.h"
@@ -298,6 +299,19 @@ static int put_key(struct sk_buff *skb, const struct paxos_group *group)
 	return paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_KEY_MISSING, key_missing(group));
 }
 
+static int put_encryption(struct sk_buff *skb, const struct paxos_core *core)
+{
+	struct paxos_encryption e;
+
+	paxos_encryption_survey(core, &e);
+	if ((core->config.encrypt && nla_put_u32(skb, PAXOS_A_GROUP_ENCRYPT, 1)) ||
+	    (e.missing && paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_ENCRYPT_MISSING, e.missing)) ||
+	    (e.differs && paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_ENCRYPT_DIFFERS, e.differs)) ||
+	    (e.unable && paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_ENCRYPT_UNABLE, e.unable)))
+		return -EMSGSIZE;
+	return 0;
+}
+
 /*
  * Only administrators get these attributes. The identity is secret because it is the key of the
  * value digests. The incarnation is secret because a group without a key relies on the incarnations
@@ -340,6 +354,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 			put_path(skb, group) ? :
 			put_config(skb, &group->core) ? :
 			put_key(skb, group) ? :
+			put_encryption(skb, &group->core) ? :
 			put_state(skb, group) ? :
 			put_journal(skb, group) ? :
 			put_trimming(skb, group) ? :

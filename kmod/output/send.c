@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
-/* This file encodes the messages of an outbox, adds their authentication tags, and sends them. */
+/* This file encodes the messages of an outbox, adds their tags or encrypts them, and sends them. */
 
 #include <linux/mm.h>
+#include <linux/random.h>
 #include <linux/sizes.h>
 #include <net/sock.h>
 
 #include "coalesce.h"
 #include "core/state/share.h"
+#include "group/cipher.h"
 #include "group/group.h"
 #include "group/scratch.h"
 #include "group/stats.h"
@@ -40,6 +42,9 @@ static size_t seal_message(struct paxos_group *group, struct paxos_scratch *scra
 	const struct paxos_keyring *ring = &group->core.keys;
 
 	scratch->out_header.sequence++;
+	if (scratch->outbox.overhead && length && paxos_cipher_covers(out->msg.type))
+		return paxos_cipher_seal(paxos_cipher_get(), paxos_keyring_sends(ring),
+					 get_random_u64(), buf, length);
 	if (length >= PAXOS_TAG_LONG && !(out->to & ~scratch->outbox.universal))
 		paxos_tag_seal_universal(ring, &scratch->subkeys, buf, length);
 	else if (length)
@@ -99,11 +104,11 @@ static const struct paxos_out *train_end(const struct paxos_outbox *ob,
 	const struct paxos_out *out, *end = min(ob->out + ob->n_out, first + TRAIN_SEGMENTS);
 
 	for (out = first; out < end && out->to == first->to; out++) {
-		if (!out->size || out->size > first->size || out->size > room)
+		if (!out->size || out->size > first->size || out->size + ob->overhead > room)
 			break;
 		if (out->size < first->size)
 			return out + 1;
-		room -= out->size;
+		room -= out->size + ob->overhead;
 	}
 	return out;
 }
@@ -114,14 +119,18 @@ static void send_train_to(struct paxos_group *group, u64 to, const struct paxos_
 	struct paxos_socket *socket = READ_ONCE(group->socket);
 	struct paxos_peer_link *link = link_of(group, to);
 	const int err = link ? paxos_xmit_payload(socket, link, p) : -ENOENT;
+	const u32 overhead = p->segment - out->size;
 	const u8 *bytes = p->bytes;
+	u32 size;
 
 	if (!err)
 		paxos_stats_add(group->stats, PAXOS_COUNTER_OUT_SEGMENTED, end - out);
-	for (; out < end; bytes += out->size, out++)
-		paxos_xmit_account(group, __ffs64(to) + 1, out->msg.type, out->size,
-				   err == -EOPNOTSUPP ? paxos_xmit(socket, link, bytes, out->size) :
+	for (; out < end; bytes += size, out++) {
+		size = out->size + overhead;
+		paxos_xmit_account(group, __ffs64(to) + 1, out->msg.type, size,
+				   err == -EOPNOTSUPP ? paxos_xmit(socket, link, bytes, size) :
 							err);
+	}
 }
 
 /*
@@ -132,9 +141,9 @@ static noinline const struct paxos_out *send_train(struct paxos_group *group,
 						   struct paxos_scratch *scratch,
 						   const struct paxos_out *first)
 {
-	const u32 room = train_room(group, first->to, first->size);
+	struct paxos_payload p = { .segment = first->size + scratch->outbox.overhead };
+	const u32 room = train_room(group, first->to, p.segment);
 	const struct paxos_out *out, *end = train_end(&scratch->outbox, first, room);
-	struct paxos_payload p = { .segment = first->size };
 	struct page_frag *frag = &scratch->page;
 	u8 *bytes;
 	u64 to;

@@ -13,7 +13,8 @@ import tempfile
 from xml.etree import ElementTree
 
 PORT = 3577
-BYTES = ('incarnation', 'identity', 'origin', 'bytes', 'ipv4', 'ipv6')
+BYTES = ('incarnation', 'identity', 'origin', 'bytes', 'ipv4', 'ipv6', 'cipher.tag',
+         'cipher.nonce')
 PROBLEMS = ('truncated', 'malformed', 'unknown')
 Message = collections.namedtuple('Message', 'name fields data')
 # "messages" has the fields of each message, "labels" their texts, "problems" the expert's findings.
@@ -145,6 +146,19 @@ def wrong_version_type_and_length_are_named():
         assert packet.problems == [problem], f'{data.hex()}: {packet}'
 
 
+def encrypted_message_shows_its_header_and_its_parts():
+    first = next(message for message in messages if message.name == 'ACCEPT')
+    data = changed(first, 53, struct.pack('!BH', 2, len(first.data) + 24)) + bytes(range(24))
+    packet, short = dissect([record(data + first.data), record(changed(first, 53, b'\2\0\x60'))])
+    have = packet.messages[0]
+    assert not packet.problems and packet.messages[1] == first.fields, packet
+    assert have['flags.encrypted'] == ['1'] and 'ballot' not in have, have
+    assert have['sequence'] == first.fields['sequence'], have
+    for name, part in ('bytes', data[64:-32]), ('tag', data[-32:-16]), ('nonce', data[-16:]):
+        assert have[f'cipher.{name}'] == ['x' + part.hex()], have
+    assert short.problems == ['malformed'], short
+
+
 def damaged_message_causes_no_lua_error():
     draw = random.Random(1)
     damaged = [changed(message, draw.randrange(52, min(len(message.data), 180)), draw.randbytes(2))
@@ -181,6 +195,7 @@ tests = [(type_has_its_fields_and_names, name) for name in names] + [
     (cut_message_shows_its_start, 'truncated'),
     (cut_message_shows_its_start, 'malformed'),
     (wrong_version_type_and_length_are_named,),
+    (encrypted_message_shows_its_header_and_its_parts,),
     (damaged_message_causes_no_lua_error,),
     (other_port_is_recognised_and_other_protocol_is_not,),
     (filter_selects_and_summary_names_the_ballot,),

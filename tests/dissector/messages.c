@@ -192,6 +192,7 @@ static void any_hello(struct paxos_msg *m)
 	FLAG(m->hello, manual);
 	FLAG(m->hello, journal);
 	FLAG(m->hello, silenced);
+	FLAG(m->hello, encrypt);
 	show("state", m->hello.state = (u8)(draw() % (PAXOS_STATE_NON_VOTING + 1)));
 	NAMED(m->hello.key, "newest_key");
 }
@@ -393,6 +394,7 @@ static size_t any_message(u8 type, u8 *buf)
 	length = paxos_wire_encode(buf, PAXOS_WIRE_LONG, &h, &m);
 	w->flags = draw() & 1 ? PAXOS_WIRE_HEADER_UNIVERSAL : 0;
 	show("flags.universal", !!w->flags);
+	show("flags.encrypted", 0);
 	return length;
 }
 

@@ -27,7 +27,7 @@ core := $(wildcard $(CORE)/*.c $(CORE)/*/*.c)
 headers := $(wildcard *.h $(top)/uapi/linux/*.h \
 	$(foreach dir,$(CORE) $(LIB) $(CTL),$(dir)/*.h $(dir)/*/*.h))
 
-decode := decode.c $(core) $(port)
+decode := decode.c $(core) $(port) $(top)/userspace/port/cipher.c
 cluster := cluster.c host.c hostile.c lead.c program.c watch.c $(core) $(port)
 journal := journal.c program.c $(core) $(port)
 proposer := proposer.c program.c $(LIB)/logic/proposer.c $(LIB)/logic/rule.c

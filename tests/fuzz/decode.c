@@ -4,6 +4,7 @@
  * refusing the input. The decoder must not read beyond the input. A decoded message must give the
  * same bytes when it is encoded again.
  */
+#include "../../kmod/group/cipher.h"
 #include "fuzz.h"
 #include "types/pool.h"
 #include "wire/bundle.h"
@@ -65,9 +66,44 @@ static void check_bytes(uint8_t *again, const uint8_t *data, size_t size)
 	fuzz_check(!memcmp(again, data, size));
 }
 
+static const struct paxos_keyring *keyring(void)
+{
+	static struct paxos_keyring ring;
+
+	if (!ring.accepts)
+		paxos_key_make(&ring.key[0], (const uint8_t *)"the key of the fuzzer's messages");
+	ring.accepts = 1;
+	return &ring;
+}
+
+/* The input cannot be a message that was encrypted with this key. */
+static void check_forgery(const uint8_t *data, size_t size)
+{
+	uint32_t group;
+	uint8_t sender;
+
+	if (paxos_wire_peek(data, size, &group, &sender) == PAXOS_REASON_OK)
+		fuzz_check(paxos_cipher_open(paxos_cipher_get(), keyring(), &data, size));
+}
+
+/* @data is a decrypted message. Encrypting and decrypting @again must give it back. */
+static void check_encrypted(uint8_t *again, size_t length, const uint8_t *data, size_t size)
+{
+	const size_t key = offsetof(struct paxos_wire_header, key), rest = key + sizeof(__be16);
+	const uint8_t *clear = again;
+
+	fuzz_check(paxos_cipher_seal(paxos_cipher_get(), keyring()->key, 0, again, length) == size);
+	fuzz_check(!paxos_cipher_open(paxos_cipher_get(), keyring(), &clear, size));
+	fuzz_check(!memcmp(clear, data, key));
+	fuzz_check(!memcmp(clear + rest, data + rest,
+			   size - rest - PAXOS_WIRE_AEAD_TAG - PAXOS_WIRE_NONCE));
+}
+
 static void check_message(struct paxos_header *header, struct paxos_msg *msg,
 			  const uint8_t *data, size_t size)
 {
+	const bool is_probe = msg->type == PAXOS_WIRE_PATH && !msg->path.answer;
+	const size_t length = header->encrypted && !is_probe ? size - PAXOS_WIRE_OVERHEAD : size;
 	uint8_t again[PAXOS_WIRE_LONG];
 	uint16_t i;
 
@@ -76,12 +112,15 @@ static void check_message(struct paxos_header *header, struct paxos_msg *msg,
 	fuzz_check(header->type == msg->type && *paxos_wire_type_name(msg->type) != '?');
 	for (i = 0; i < msg->n_entries; i++)
 		take_bytes(msg, &msg->entry[i], data, size);
-	fuzz_check(paxos_wire_size(msg) == size);
-	fuzz_check(paxos_wire_encode(again, sizeof(again), header, msg) == size);
-	/* The header's only flag belongs to the tag. */
+	fuzz_check(paxos_wire_size(msg) == length);
+	fuzz_check(paxos_wire_encode(again, sizeof(again), header, msg) == length);
+	/* The header's flags belong to the tag. */
 	again[offsetof(struct paxos_wire_header, flags)] =
 		data[offsetof(struct paxos_wire_header, flags)] & PAXOS_WIRE_HEADER_UNIVERSAL;
-	check_bytes(again, data, size);
+	if (header->encrypted)
+		check_encrypted(again, length, data, size);
+	else
+		check_bytes(again, data, size);
 	for (i = 0; i < msg->n_entries; i++)
 		paxos_value_put(msg->entry[i].value);
 	paxos_pool_drain(&pool);
@@ -173,6 +212,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	}
 	check_split(copy, size);
 	check_liveness(copy, size);
+	check_forgery(copy, size);
 	reason = paxos_wire_decode(copy, size, &header, &msg, entry);
 	fuzz_check(*paxos_reason_name(reason));
 	if (reason == PAXOS_REASON_OK)
@@ -244,7 +284,13 @@ size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsi
 	w.type = (uint8_t)(1 + (w.type - 1u) % (__PAXOS_WIRE_MAX - 1));
 	w.length = htobe16((uint16_t)size);
 	w.sender = (uint8_t)(1 + (w.sender - 1u) % PAXOS_NODE_MAX);
-	w.flags &= PAXOS_WIRE_HEADER_UNIVERSAL;
+	w.flags &= PAXOS_WIRE_HEADER_UNIVERSAL | PAXOS_WIRE_HEADER_ENCRYPTED;
+	if (!w.flags && size + PAXOS_WIRE_OVERHEAD <= max_size && fuzz_random(&random) % 16 == 0) {
+		memset(data + size, 0, PAXOS_WIRE_OVERHEAD);
+		size += PAXOS_WIRE_OVERHEAD;
+		w.length = htobe16((uint16_t)size);
+		w.flags = PAXOS_WIRE_HEADER_ENCRYPTED;
+	}
 	if (fuzz_random(&random) % 16 == 0)
 		size = make_bundle(data, size, max_size, &w);
 	memcpy(data, &w, sizeof(w));

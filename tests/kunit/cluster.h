@@ -22,6 +22,7 @@
 #include "core/state/submission.h"
 #include "core/step.h"
 #include "core/types/ballot.h"
+#include "core/wire/cipher.h"
 
 #define CLUSTER_GROUP		7
 #define CLUSTER_WINDOW		64
@@ -152,6 +153,9 @@ struct cluster_datagram {
  * @chosen: ids of the chosen values, by instance
  * @hash: running hash, by instance
  * @subkeys: cache of keys for tags
+ * @cipher: from cluster_cipher(); needed only if a node encrypts
+ * @in_clear: nodes that have sent a message in the clear, except FEATURES
+ * @longest: length of the longest datagram so far
  * @header: header of the datagram that is being delivered
  * @msg: its message
  * @entry: entries of that message
@@ -191,12 +195,16 @@ struct cluster {
 	struct paxos_vid chosen[CLUSTER_LOGGED];
 	u64 hash[CLUSTER_LOGGED];
 	struct paxos_subkeys subkeys;
+	const struct paxos_cipher *cipher;
+	u64 in_clear;
+	u16 longest;
 	struct paxos_header header;
 	struct paxos_msg msg;
 	struct paxos_entry entry[PAXOS_ENTRIES_MAX];
 };
 
 u32 cluster_random(u32 *seed);
+const struct paxos_cipher *cluster_cipher(struct kunit *test);
 void cluster_give(struct kunit *test, struct paxos_pool *pool, enum paxos_chunk_class class,
 		  u32 n);
 

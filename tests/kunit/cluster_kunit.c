@@ -2,6 +2,11 @@
 /* Helpers for the test suites of kmod/core/, and tests of whole groups. */
 
 #include "cluster.h"
+
+#include "group/cipher.h"
+#ifdef __KERNEL__
+#include "group/scratch.h"
+#endif
 #include "core/order.h"
 
 /* After this many datagrams, cluster_settle() assumes that the nodes never stop, and fails. */
@@ -637,6 +642,66 @@ static bool is_lost(struct cluster *c, u8 from, u8 to, u8 type)
 	       (c->drop_every && cluster_random(&c->seed) % c->drop_every == 0);
 }
 
+#ifdef __KERNEL__
+/* The module's cipher belongs to a CPU, which a test may leave at any time. */
+static void encrypt_here(u8 *buf, size_t len, const u8 nonce[PAXOS_CIPHER_NONCE],
+			 const u8 key[PAXOS_KEY_LEN])
+{
+	local_bh_disable();
+	paxos_scratch_lock();
+	paxos_cipher_get()->encrypt(buf, len, nonce, key);
+	paxos_scratch_unlock();
+	local_bh_enable();
+}
+
+static const u8 *decrypt_here(const u8 *buf, size_t len, const u8 nonce[PAXOS_CIPHER_NONCE],
+			      const u8 key[PAXOS_KEY_LEN])
+{
+	static u8 copy[PAXOS_WIRE_LONG];
+	const u8 *clear;
+
+	local_bh_disable();
+	paxos_scratch_lock();
+	clear = paxos_cipher_get()->decrypt(buf, len, nonce, key);
+	if (clear)
+		memcpy(copy, clear, len);
+	paxos_scratch_unlock();
+	local_bh_enable();
+	return clear ? copy : NULL;
+}
+
+const struct paxos_cipher *cluster_cipher(struct kunit *test)
+{
+	static const struct paxos_cipher cipher = { encrypt_here, decrypt_here };
+
+	if (paxos_cipher_load())
+		kunit_skip(test, "the kernel lacks ChaCha20-Poly1305");
+	return &cipher;
+}
+#else
+const struct paxos_cipher *cluster_cipher(struct kunit *test)
+{
+	(void)test;
+	return paxos_cipher_get();
+}
+#endif
+
+static void seal_datagram(struct cluster *c, const struct cluster_node *node, u8 type,
+			  struct cluster_datagram *d)
+{
+	const struct paxos_key *key = paxos_keyring_sends(&node->core.keys);
+
+	if (node->ob->overhead && paxos_cipher_covers(type)) {
+		d->length = (u16)paxos_cipher_seal(c->cipher, key, cluster_random(&c->seed),
+						   d->bytes, d->length);
+	} else {
+		paxos_tag_seal(key, &c->subkeys, d->bytes, d->length);
+		c->in_clear |= paxos_cipher_covers(type) ? paxos_node_bit(d->from) : 0;
+	}
+	if (!(c->losing & BIT_ULL(type)))
+		c->longest = max(c->longest, d->length);
+}
+
 static void send_outbox(struct cluster *c, struct cluster_node *node)
 {
 	struct cluster_datagram *sent = datagram(c);
@@ -657,8 +722,7 @@ static void send_outbox(struct cluster *c, struct cluster_node *node)
 		sent->length = (u16)paxos_outbox_encode(out, sent->bytes, sizeof(sent->bytes),
 							&header);
 		KUNIT_EXPECT_GT(c->test, sent->length, 0);
-		paxos_tag_seal(paxos_keyring_sends(&node->core.keys), &c->subkeys, sent->bytes,
-			       sent->length);
+		seal_datagram(c, node, out->msg.type, sent);
 		for (to = 1; to <= c->n; to++) {
 			sent->to = to;
 			if (!(out->to & paxos_node_bit(to)))
@@ -902,22 +966,26 @@ static void deliver(struct cluster *c, const struct cluster_datagram *d)
 		.type = PAXOS_EVENT_MESSAGE,
 		.message = { .header = &c->header, .msg = &c->msg },
 	};
+	const struct paxos_keyring *ring = &cluster_core(c, d->to)->keys;
+	const u8 *bytes = d->bytes;
 	enum paxos_reason reason;
 
 	if (c->node[d->to - 1]->down)
 		return;
-	reason = paxos_keyring_check(&cluster_core(c, d->to)->keys, &c->subkeys, d->bytes,
-				     d->length);
+	if (paxos_cipher_is_used(bytes))
+		reason = paxos_cipher_open(c->cipher, ring, &bytes, d->length);
+	else
+		reason = paxos_keyring_check(ring, &c->subkeys, bytes, d->length);
 	if (c->foreign && reason == PAXOS_REASON_AUTH)
 		return;
 	if (reason == PAXOS_REASON_OK)
-		reason = paxos_wire_decode(d->bytes, d->length, &c->header, &c->msg, c->entry);
+		reason = paxos_wire_decode(bytes, d->length, &c->header, &c->msg, c->entry);
 	KUNIT_EXPECT_EQ_MSG(c->test, reason, PAXOS_REASON_OK, "a %s of node %u",
 			    paxos_wire_type_name(c->msg.type), d->from);
 	if (reason != PAXOS_REASON_OK)
 		return;
 	c->delivered[c->msg.type]++;
-	ev.message.bytes = c->holds ? d->bytes : NULL;
+	ev.message.bytes = c->holds ? bytes : NULL;
 	ev.message.length = d->length;
 	cluster_do(c, d->to, &ev);
 }

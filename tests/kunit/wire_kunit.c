@@ -754,9 +754,17 @@ static void expect_canonical(struct kunit *test, struct bed *bed, const u8 *byte
 		paxos_value_write(e->value, at, e->bytes, n);
 	}
 	again = paxos_wire_encode(bed->again, sizeof(bed->again), &bed->header_out, msg);
+	/* An encrypted message has a longer end, and a probe fewer zeros for it. */
+	if (bed->header_out.encrypted) {
+		if (msg->type != PAXOS_WIRE_PATH || msg->path.answer)
+			again += PAXOS_WIRE_OVERHEAD;
+		memcpy(bed->again + FLAGS_AT, bytes + FLAGS_AT, 1 + sizeof(__be16));
+		memcpy(bed->again + length - PAXOS_WIRE_TAG - PAXOS_WIRE_OVERHEAD,
+		       bytes + length - PAXOS_WIRE_TAG - PAXOS_WIRE_OVERHEAD, PAXOS_WIRE_OVERHEAD);
+	}
 	KUNIT_EXPECT_EQ(test, again, length);
 	/* paxos_wire_encode() does not write the key id, the tag and its flag, so copy them. */
-	bed->again[FLAGS_AT] = bytes[FLAGS_AT] & PAXOS_WIRE_HEADER_UNIVERSAL;
+	bed->again[FLAGS_AT] |= bytes[FLAGS_AT] & PAXOS_WIRE_HEADER_UNIVERSAL;
 	memcpy(bed->again + KEY_AT, bytes + KEY_AT, sizeof(__be16));
 	memcpy(bed->again + length - PAXOS_WIRE_TAG, bytes + length - PAXOS_WIRE_TAG,
 	       PAXOS_WIRE_TAG);
@@ -954,7 +962,9 @@ static const struct wrong_field wrong_fields[] = {
 	{ "type 255", PAXOS_WIRE_HELLO, H(type), 255, PAXOS_REASON_TYPE },
 	{ "sender 0", PAXOS_WIRE_HELLO, H(sender), 0, PAXOS_REASON_FIELD },
 	{ "sender 65", PAXOS_WIRE_HELLO, H(sender), 65, PAXOS_REASON_FIELD },
-	{ "header with an unknown flag", PAXOS_WIRE_HELLO, H(flags), 2, PAXOS_REASON_PADDING },
+	{ "header with an unknown flag", PAXOS_WIRE_HELLO, H(flags), 4, PAXOS_REASON_PADDING },
+	{ "header with two forms of tag", PAXOS_WIRE_HELLO, H(flags), 3, PAXOS_REASON_PADDING },
+	{ "encrypted FEATURES", PAXOS_WIRE_FEATURES, H(flags), 2, PAXOS_REASON_PADDING },
 
 	{ "HELLO with an invalid state", PAXOS_WIRE_HELLO, B(hello, state), 5, PAXOS_REASON_FIELD },
 	{ "HELLO trimmed above its prefix", PAXOS_WIRE_HELLO, B(hello, trim), 10,
@@ -965,7 +975,7 @@ static const struct wrong_field wrong_fields[] = {
 	  PAXOS_REASON_FIELD },
 	{ "HELLO that names an invalid ballot", PAXOS_WIRE_HELLO, B(hello, highest), U64_MAX,
 	  PAXOS_REASON_FIELD },
-	{ "HELLO with an unknown flag", PAXOS_WIRE_HELLO, B(hello, flags), 8, PAXOS_REASON_FIELD },
+	{ "HELLO with an unknown flag", PAXOS_WIRE_HELLO, B(hello, flags), 16, PAXOS_REASON_FIELD },
 	{ "HELLO with an unknown flag in the options", PAXOS_WIRE_HELLO,
 	  BYTE(offsetof(struct paxos_wire_options, flags)), 2, PAXOS_REASON_FIELD },
 

@@ -13,7 +13,7 @@ own := $(wildcard *.c check/*.c)
 judge := $(patsubst %,lin/%.o,history search memo text model register counter lock log once)
 objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)) \
 	$(patsubst %,lib/%.o,logic/election logic/proposer logic/rule netlink/name) \
-	port.o $(own:%.c=sim/%.o) $(judge)
+	port/port.o port/cipher.o $(own:%.c=sim/%.o) $(judge)
 
 CPPFLAGS := -I$(CORE) -I$(top)/uapi -I$(LIB) -I.
 CFLAGS := -std=gnu11 -g -Wall -Wextra -Werror
@@ -47,7 +47,7 @@ $(O)/$(1)/lin/%.o: ../lin/%.c Makefile
 	@mkdir -p $$(@D)
 	$(CC) $(CPPFLAGS) $(CFLAGS) $(2) -MMD -MP -c -o $$@ $$<
 
-$(O)/$(1)/port.o: $(top)/userspace/port/port.c Makefile
+$(O)/$(1)/port/%.o: $(top)/userspace/port/%.c Makefile
 	@mkdir -p $$(@D)
 	$(CC) $(CPPFLAGS) $(CFLAGS) $(2) -MMD -MP -c -o $$@ $$<
 endef

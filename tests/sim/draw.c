@@ -173,6 +173,8 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 		fit_fast(plan, order);
 	if (plan->lie)
 		fit_lie(plan, order);
+	if (plan->encrypt)
+		plan->key = 1;
 	/* One seed in eleven has links with a rate. */
 	if (order->seed % 11 != 10 && !order->load) {
 		prefer(plan, order, KNOB_rate, 0);

@@ -9,6 +9,7 @@
 
 #include "sim.h"
 #include "types/ballot.h"
+#include "wire/cipher.h"
 
 #define AT(type, field)	offsetof(struct paxos_wire_##type, field)
 
@@ -144,9 +145,18 @@ static bool change(struct sim *sim, uint8_t *bytes, uint16_t len, uint8_t to, st
 bool forge(struct sim *sim, uint8_t from, uint8_t *bytes, uint16_t len, uint8_t to,
 	   struct rng *rng)
 {
+	const bool encrypted = !paxos_liveness_is_message(bytes, len) &&
+			       paxos_cipher_is_used(bytes);
+	const uint8_t *clear = bytes;
+
+	/* A probe would not keep its length. */
+	if (encrypted && (bytes[AT(header, type)] == PAXOS_WIRE_PATH ||
+			  network_open(sim, sim_node(sim, from), &clear, len)))
+		return false;
+	memmove(bytes, clear, len);
 	if (!change(sim, bytes, len, to, rng))
 		return false;
-	paxos_tag_seal(paxos_keyring_sends(&sim_node(sim, from)->core.keys), &sim->subkeys, bytes,
-		       len);
+	network_seal(sim, sim_node(sim, from), encrypted, bytes,
+		     encrypted ? len - PAXOS_WIRE_OVERHEAD : len);
 	return true;
 }

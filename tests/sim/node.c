@@ -236,6 +236,8 @@ static void draw_release(struct sim *sim, struct sim_node *node, struct paxos_re
 		return;
 	*release = (struct paxos_release){ .version = "1" };
 	release->features = (uint64_t)node->starts << 32;
+	if (sim->plan.encrypt)
+		release->features |= PAXOS_FEATURE_ENCRYPT;
 	if (sim->plan.mtu)
 		release->features |= PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH;
 	if (sim->plan.mtu && !rng_chance(&rng, (uint32_t)sim->plan.older))
@@ -290,6 +292,8 @@ void node_start(struct sim *sim, struct sim_node *node, bool keeps)
 	node->helper = rng_stream(sim->order->seed, STREAM_INIT, node->starts << 8 | node->id);
 	if (sim->plan.key)
 		paxos_key_make(&config.key, secret);
+	config.encrypt = sim->plan.encrypt &&
+			 rng_chance(&node->helper, (uint32_t)sim->plan.encrypt);
 	paxos_pool_init(&node->pool, log_size);
 	node_give(sim, node);
 	node->dir = calloc(dir_size, sizeof(*node->dir));

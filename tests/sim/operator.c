@@ -177,6 +177,22 @@ static void trim_full(struct sim *sim)
 	}
 }
 
+/* About once a second, one host gets the setting "encrypt" or loses it. */
+static void change_encrypt(struct sim *sim)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_ENCRYPT, .encrypt.force = true };
+	struct sim_node *node;
+
+	if (!sim->plan.encrypt || sim->calm || !rng_chance(&sim->init, 20))
+		return;
+	node = &sim->node[rng_below(&sim->init, sim->n_nodes)];
+	ev.encrypt.on = rng_chance(&sim->init, (uint32_t)sim->plan.encrypt);
+	if (!is_up(sim, node))
+		return;
+	sim_note(sim, "node %u gets encrypt %s", node->id, ev.encrypt.on ? "on" : "off");
+	node_step(sim, node, &ev);
+}
+
 void operator_tick(struct sim *sim)
 {
 	uint32_t i;
@@ -188,6 +204,7 @@ void operator_tick(struct sim *sim)
 	restart_failed(sim);
 	readd_nodes(sim);
 	trim_any(sim);
+	change_encrypt(sim);
 	voters_change(sim);
 	voters_renew(sim);
 	if (sim->calm)

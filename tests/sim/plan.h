@@ -115,7 +115,8 @@ struct story;
 	X(reorder, 0, 1000, HALF, 1, 20, "bulk loads: no or twice the delay, per mille") \
 	X(older, 0, 1000, SELDOM, 200, 1000, "starts with the extensions of 0.2 only, per mille") \
 	X(rival, 0, 1 << 20, FIXED, 0, 0, "bulk loads: bytes of TCP in the leader's queue") \
-	X(grow, 0, 1000, FAULT, 1, 100, "disk writes after which a journal grows, per mille")
+	X(grow, 0, 1000, FAULT, 1, 100, "disk writes after which a journal grows, per mille") \
+	X(encrypt, 0, 1000, FIXED, 0, 0, "starts and changes with \"encrypt\" on, per mille")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

@@ -14,7 +14,7 @@ suites := $(sort $(shell grep -LP '^\#include <(?!kunit/test\.h|linux/paxos)' \
 	$(wildcard $(top)/tests/kunit/*_kunit.c) /dev/null | grep -v /dev/null))
 own := runner.c port.c
 
-objects := $(patsubst $(top)/%.c,$(O)/%.o,$(core) $(suites)) \
+objects := $(patsubst $(top)/%.c,$(O)/%.o,$(core) $(suites) $(top)/userspace/port/cipher.c) \
 	$(patsubst %.c,$(O)/tests/unit/%.o,$(own))
 
 CPPFLAGS := -I. -I$(top)/kmod -I$(top)/kmod/core -I$(top)/uapi -D_GNU_SOURCE \

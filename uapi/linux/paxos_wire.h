@@ -52,6 +52,7 @@ enum paxos_wire_type {
 #define PAXOS_WIRE_SENDER	48
 
 #define PAXOS_WIRE_HEADER_UNIVERSAL	1	/* the tag's inner hash is NHPoly1305 */
+#define PAXOS_WIRE_HEADER_ENCRYPTED	2	/* the body is encrypted */
 
 /**
  * struct paxos_wire_header - the beginning of every message except a LIVENESS
@@ -66,7 +67,7 @@ enum paxos_wire_type {
  *	instance before that recovery.
  * @boot: how often the sender has started with this incarnation, at least 1
  * @type: enum paxos_wire_type
- * @flags: PAXOS_WIRE_HEADER_UNIVERSAL
+ * @flags: PAXOS_WIRE_HEADER_*
  * @pad: the name of @flags in release 0.1
  * @length: length of the message in bytes, with header and tag
  * @sequence: number of the message; within one boot it rises with each message, but may skip
@@ -92,6 +93,11 @@ struct paxos_wire_header {
 
 /* Length of the tag, which is at the end of every message and covers the rest of the message. */
 #define PAXOS_WIRE_TAG		8
+
+/* An encrypted message ends with the cipher's tag and a nonce instead, and is so much longer. */
+#define PAXOS_WIRE_AEAD_TAG	16
+#define PAXOS_WIRE_NONCE	16
+#define PAXOS_WIRE_OVERHEAD	(PAXOS_WIRE_AEAD_TAG + PAXOS_WIRE_NONCE - PAXOS_WIRE_TAG)
 
 #define PAXOS_WIRE_OPTIONS_FAST	1	/* leaders open fast rounds */
 
@@ -120,6 +126,7 @@ struct paxos_wire_options {
 #define PAXOS_WIRE_HELLO_MANUAL	1	/* only an operator may let the sender vote again */
 #define PAXOS_WIRE_HELLO_JOURNAL 2	/* the sender has a journal */
 #define PAXOS_WIRE_HELLO_SILENCED 4	/* the sender is silenced, or its disk hangs */
+#define PAXOS_WIRE_HELLO_ENCRYPT 8	/* the sender takes only encrypted messages */
 
 /**
  * struct paxos_wire_hello - the progress of a member
@@ -674,6 +681,7 @@ struct paxos_wire_any {
 #define PAXOS_FEATURE_BATCH		4	/* PAXOS_WIRE_ACCEPTED_BATCH */
 #define PAXOS_FEATURE_STREAM		8	/* struct paxos_wire_pull, and its VALUES */
 #define PAXOS_FEATURE_SUCCESSOR		16	/* &paxos_wire_heartbeat.successor */
+#define PAXOS_FEATURE_ENCRYPT		32	/* PAXOS_WIRE_HEADER_ENCRYPTED */
 
 /* Room for a version, with at least one zero at its end. */
 #define PAXOS_WIRE_RELEASE_SIZE		24

@@ -700,6 +700,30 @@ attribute-sets:
         type: u32
         enum: cause
         doc: The reason in the attribute why, for programs. Modules before 0.4 lack it.
+      -
+        name: encrypt
+        type: u32
+        checks:
+          max: 1
+        doc: >-
+          With 1, this node sends and takes only encrypted datagrams. Absent in a reply
+          means 0. The members take the setting for stored, so store it first.
+      -
+        name: encrypt-missing
+        type: u64
+        doc: >-
+          If encrypt is 1, the members that are not known to have it too. Bit 0 stands for
+          node 1. Absent if there are none, like the next two.
+      -
+        name: encrypt-differs
+        type: u64
+        doc: The members whose setting encrypt is known to differ from that of this node.
+      -
+        name: encrypt-unable
+        type: u64
+        doc: >-
+          The members that are not known to have the cipher. Without force, group-set
+          refuses encrypt while there are any.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1320,6 +1344,12 @@ attribute-sets:
         checks:
           exact-len: key-len
         doc: Key for one transfer of a snapshot.
+      -
+        name: encrypted
+        type: flag
+        doc: >-
+          The caller encrypts the transfer. While this node encrypts its datagrams, a
+          request without the flag fails with EPROTONOSUPPORT.
 
 operations:
   list:
@@ -1391,6 +1421,10 @@ operations:
             - public-port
             - misplaced
             - cause
+            - encrypt
+            - encrypt-missing
+            - encrypt-differs
+            - encrypt-unable
       dump:
         reply: *group-reply
     -
@@ -1433,11 +1467,12 @@ operations:
             - public-ipv4
             - public-ipv6
             - public-port
+            - encrypt
     -
       name: group-set
       doc: >-
-        Change the log size, the trim policy, the timing, the key, the dscp, the fwmark
-        or the local address of a running group. After you change the address, send the
+        Change the log size, the trim policy, the timing, the key, the dscp, the fwmark,
+        encrypt or the local address of a running group. After you change the address, send the
         request member-role with this node's id and its present role. That request writes
         the new address to the log, where the members find it. The node sends from the
         old address until the members know the new one. If group-set has the flag force,
@@ -1470,6 +1505,7 @@ operations:
             - public-ipv6
             - public-port
             - journal-size
+            - encrypt
     -
       name: group-del
       doc: >-
@@ -2104,6 +2140,7 @@ operations:
             - group-name
             - nonces
             - key-id
+            - encrypted
         reply:
           attributes:
             - group-id

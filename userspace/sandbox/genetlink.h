@@ -40,6 +40,7 @@ struct nla_policy {
 };
 
 #define NLA_POLICY_RANGE(kind, low, high)	{ .type = kind, .min = low, .max = high }
+#define NLA_POLICY_MAX(kind, high)		NLA_POLICY_RANGE(kind, 0, high)
 #define NLA_POLICY_EXACT_LEN(n)			NLA_POLICY_RANGE(NLA_BINARY, n, n)
 
 #define nla_type(a)		((a)->nla_type & NLA_TYPE_MASK)

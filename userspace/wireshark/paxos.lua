@@ -12,6 +12,7 @@ local TYPE_AT = 52
 local LENGTH_AT = 54
 local HEADER = 64
 local TAG = 8
+local TRAILER = 32
 local FRAGMENT_SIZE = 1024
 local LIVENESS = 64
 local MEMBERSHIP = 4
@@ -68,14 +69,16 @@ define(8, "uint64", [[membership sequence prefix trim saved batch seen from page
 define(8, "uint64", [[tag hash nonce echo hears epoch_id run_id echo_run_id features options.voters
 	entry.client entry.digest wanted]], base.HEX)
 define(16, "bytes", "incarnation identity origin voter.incarnation seat.incarnation")
-define(nil, "bytes", "entry.bytes")
+define(16, "bytes", "cipher.tag cipher.nonce")
+define(nil, "bytes", "entry.bytes cipher.bytes")
 define(24, "string", "release")
 define(4, "ipv4", "seat.ipv4")
 define(16, "ipv6", "seat.ipv6")
 define(1, "bool", [[flags.universal flags.manual flags.journal flags.silenced flags.live
 	flags.single flags.more flags.kept flags.again flags.run flags.batch flags.last flags.answer
 	flags.resign flags.full flags.closed flags.drain options.fast entry.chosen entry.inline
-	entry.next entry.part flags.lost flags.stop flags.votes flags.stream]])
+	entry.next entry.part flags.lost flags.stop flags.votes flags.stream flags.encrypted
+	flags.encrypt]])
 
 local ballots = "ballot highest follows promised decided.ballot entry.ballot change.highest"
 
@@ -286,7 +289,7 @@ end
 local accept = { "ballot", read_decided, "entries flags(more,kept,again) 5", read_entries }
 local bodies = {
 	HELLO = { read_options, [[prefix trim hash highest follows nonce echo hears saved batch seen
-		state flags(manual,journal,silenced) newest_key above]] },
+		state flags(manual,journal,silenced,encrypt) newest_key above]] },
 	INIT = { read_options, "voters flags(live) jumps 5", read_founders },
 	PREPARE = { "ballot nonce from page flags(single) 7" },
 	PROMISE = { "ballot nonce from page upto trim entries flags(single,more) 5", read_entries },
@@ -309,6 +312,15 @@ local bodies = {
 	PATH = { "nonce arrived 6", skip_zeros },
 }
 
+-- The dissector has no key, so it shows only the parts.
+local function read_encrypted(r, size)
+	if size <= 0 then
+		error(problems.malformed)
+	end
+	r.tree:add(fields["cipher.bytes"].field, take(r, size))
+	read(r, "cipher.tag cipher.nonce")
+end
+
 local function read_message(r)
 	local start, datagram_end = r.at, r.stop
 
@@ -320,12 +332,14 @@ local function read_message(r)
 		read(r, "type flags(answer) length")
 	else
 		read(r, "sender key group incarnation identity membership boot")
-		read(r, "type flags(universal) length sequence")
+		read(r, "type flags(universal,encrypted) length sequence")
 	end
-	r.stop = math.min(start + r.got.length - TAG, datagram_end)
 	if not types[r.got.type] then
 		error(problems.unknown)
+	elseif r.got["flags.encrypted"] then
+		return read_encrypted(r, r.got.length - HEADER - TRAILER)
 	end
+	r.stop = math.min(start + r.got.length - TAG, datagram_end)
 	for _, step in ipairs(bodies[types[r.got.type]] or {}) do
 		if type(step) == "string" then
 			read(r, step)
@@ -341,7 +355,8 @@ local function read_message(r)
 end
 
 local function summary(got)
-	local words = { types[got.type] or "?", got["flags.answer"] and "answer" or nil }
+	local words = { types[got.type] or "?", got["flags.answer"] and "answer" or
+		got["flags.encrypted"] and "encrypted" or nil }
 
 	for _, name in ipairs({ "group", "sender", "ballot", "from", "first", "instance", "entries",
 		"values", "entry.instance", "decided.upto", "prefix" }) do

@@ -23,7 +23,7 @@
 /* A step looks at no more than this many instances of a stream that need no ACCEPT. */
 #define SKIP_MAX	256
 
-/* An ACCEPT has room for this many entries without bytes. */
+/* An ACCEPT has room for this many entries without bytes. Encryption takes the room of one. */
 #define NAMES_MAX	((PAXOS_WIRE_MAX - PAXOS_WIRE_FRAME - sizeof(struct paxos_wire_accept)) / \
 			 sizeof(struct paxos_wire_entry))
 
@@ -187,7 +187,8 @@ static u64 name_held(struct paxos_core *core, const struct paxos_slot *slot, str
 	for (; slot && is_held(core, out->to, s); slot = find_proposed(core, ++s)) {
 		struct paxos_entry *entry;
 
-		if (out->msg.n_entries == NAMES_MAX || !paxos_flow_has_entry_room(ob))
+		if (out->msg.n_entries == NAMES_MAX - !!core->overhead ||
+		    !paxos_flow_has_entry_room(ob))
 			break;
 		entry = paxos_outbox_entry(ob, &out->msg);
 		if (!entry)

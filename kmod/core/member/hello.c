@@ -8,6 +8,7 @@
 
 #include "bootstrap.h"
 #include "change.h"
+#include "encryption.h"
 #include "features.h"
 #include "hold.h"
 #include "leader/quiesce.h"
@@ -185,6 +186,7 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	peer->newest = msg->hello.key;
 	peer->sends = header->key;
 	paxos_rekey_go_on(core);
+	paxos_encryption_hello(core, header, msg, answers || known, ob);
 	/*
 	 * Answer before any INIT is sent below, because the member accepts an INIT only from a node
 	 * that has answered one of its questions.

@@ -16,7 +16,10 @@
 /* After a write to the journal, one step examines at most this many instances. */
 #define DURABLE_SCAN	1024
 
-/* One page covers at most PAGE_SCAN instances, and reports at most PAGE_ENTRIES votes. */
+/*
+ * One page covers at most PAGE_SCAN instances, and reports at most PAGE_ENTRIES votes. Encryption
+ * takes the room of one.
+ */
 #define PAGE_SCAN	256
 #define PAGE_ENTRIES	((PAXOS_WIRE_MAX - PAXOS_WIRE_FRAME - \
 			  sizeof(struct paxos_wire_promise)) / sizeof(struct paxos_wire_entry))
@@ -220,7 +223,7 @@ static enum paxos_reason page_end(const struct paxos_core *core, u64 ballot, u64
 	for (s = page; s <= log->top; s++) {
 		const struct paxos_slot *slot = paxos_log_find(log, s);
 
-		if (s - page == PAGE_SCAN || entries == PAGE_ENTRIES) {
+		if (s - page == PAGE_SCAN || entries == PAGE_ENTRIES - !!core->overhead) {
 			*upto = s - 1;
 			return PAXOS_REASON_OK;
 		}

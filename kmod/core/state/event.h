@@ -37,6 +37,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_SET_BASE,	/* a program installs a snapshot */
 	PAXOS_EVENT_ADOPT_BASE,	/* a program gives this node the identity from a backup */
 	PAXOS_EVENT_RESTORE,	/* a program adds an entry from a backup */
+	PAXOS_EVENT_ENCRYPT,	/* change the setting "encrypt" */
 };
 
 /**
@@ -78,6 +79,8 @@ enum paxos_event_type {
  *	core keeps that memory and later returns it in an outbox.
  * @key: KEY: the new key. NULL = prepare for a new key, see paxos_rekey_prepare(). With @force, do
  *	not wait for the members.
+ * @encrypt: ENCRYPT: the new setting. With @force, ignore members that cannot encrypt. With
+ *	@check, only find out whether the change is allowed.
  * @recovered: result of RECOVER: the decided prefix, and the highest instance that any member has
  *	reported. Both include the jumps of earlier recoveries. The caller sets @next, the number
  *	of the new group's first instance; 0 = the core chooses it.
@@ -174,6 +177,11 @@ struct paxos_event {
 			const struct paxos_key *key;
 			bool force;
 		} key;
+		struct {
+			bool on;
+			bool force;
+			bool check;
+		} encrypt;
 		struct {
 			u64 prefix;
 			u64 highest;

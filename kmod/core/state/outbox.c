@@ -27,7 +27,7 @@ struct paxos_out *paxos_outbox_message(struct paxos_outbox *ob, u8 type, u64 to)
 	out->msg.entry = &ob->entry[ob->n_entries];
 	out->to = to;
 	out->size = 0;
-	out->limit = PAXOS_WIRE_MAX;
+	out->limit = (size_t)PAXOS_WIRE_MAX - ob->overhead;
 	return out;
 }
 

@@ -124,6 +124,8 @@ struct paxos_barrier {
  *	nodes, such a message is like a lost datagram
  * @max_out: limit of @n_out
  * @max_entries: limit of @n_entries
+ * @overhead: PAXOS_WIRE_OVERHEAD if the caller must encrypt the messages, else 0. The sizes and
+ *	limits of the messages do not include it.
  * @universal: members that can check a tag with the universal hash, bit node - 1 for each; 0 if no
  *	message is long enough for that hash
  * @barriers: barriers that have ended; the caller notifies the owner of each barrier that has
@@ -144,6 +146,7 @@ struct paxos_outbox {
 	u16 lost;
 	u16 max_out;
 	u16 max_entries;
+	u16 overhead;
 	u64 universal;
 	struct paxos_barrier *barriers;
 	struct paxos_submission *done;
@@ -163,6 +166,7 @@ static inline void paxos_outbox_init(struct paxos_outbox *ob)
 	ob->lost = 0;
 	ob->max_out = PAXOS_OUTBOX_MESSAGES;
 	ob->max_entries = PAXOS_OUTBOX_ENTRIES;
+	ob->overhead = 0;
 	ob->universal = 0;
 	ob->barriers = NULL;
 	ob->done = NULL;

@@ -24,7 +24,7 @@
 /* With a smaller window, the longest probe could overflow the queue of the path. */
 #define JUMBO_WINDOW	(3 * PAXOS_WIRE_LONG)
 
-/* Get the greatest length of a datagram of values to all of @nodes, a multiple of eight. */
+/* Get the greatest length of values to all of @nodes before encryption, a multiple of eight. */
 size_t paxos_path_limit(const struct paxos_core *core, u64 nodes)
 {
 	u32 limit = PAXOS_WIRE_LONG;
@@ -33,11 +33,11 @@ size_t paxos_path_limit(const struct paxos_core *core, u64 nodes)
 		const struct paxos_peer *peer = &core->peer[__ffs64(nodes)];
 
 		if (core->now >= peer->path.until || peer->flow.timeouts)
-			return PAXOS_WIRE_MAX;
+			return (size_t)PAXOS_WIRE_MAX - core->overhead;
 		limit = min_t(u32, limit, peer->path.length);
 		limit = min_t(u32, limit, peer->flow.window / A_WINDOW & ~7U);
 	}
-	return max_t(u32, limit, PAXOS_WIRE_MAX);
+	return max_t(u32, limit, PAXOS_WIRE_MAX) - core->overhead;
 }
 
 /* Values to @nodes were lost, perhaps for their length. Send short datagrams until a new answer. */

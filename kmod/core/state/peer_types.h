@@ -294,6 +294,8 @@ struct paxos_path {
  * @journal: it has a journal
  * @silenced: it does not vote, either because it is on a hold that does not end by itself, or
  *	because its disk hangs
+ * @encrypts: it has the setting "encrypt"
+ * @clear_at: time when this node last refused a HELLO of it that was in the clear, 0 = never
  * @twins: if two hosts use the member's node id, its HELLOs alternate between two incarnations.
  *	This field counts how many times in a row the incarnation has quickly switched back.
  * @place: its address
@@ -346,6 +348,8 @@ struct paxos_peer {
 	bool manual;
 	bool journal;
 	bool silenced;
+	bool encrypts;
+	u64 clear_at;
 	u8 twins;
 	struct paxos_place place;
 	u8 incarnation[PAXOS_ID_BYTES];

@@ -32,6 +32,7 @@ void paxos_core_init(struct paxos_core *core, const struct paxos_config *config,
 	memset(core, 0, sizeof(*core));
 	core->config = *config;
 	paxos_keyring_init(&core->keys, &config->key);
+	core->overhead = config->encrypt ? PAXOS_WIRE_OVERHEAD : 0;
 	core->state = PAXOS_STATE_CONFIGURED;
 	core->volatile_store = volatile_store;
 	core->now = now;
@@ -99,6 +100,7 @@ void paxos_core_header(const struct paxos_core *core, struct paxos_header *heade
 {
 	header->type = 0;
 	header->key = 0;
+	header->encrypted = false;
 	header->sequence = 0;
 	header->group = core->config.group;
 	header->sender = core->config.node;
@@ -271,6 +273,7 @@ struct paxos_out *paxos_core_send_hello(struct paxos_core *core, u64 to, bool as
 	out->msg.hello.hears = paxos_core_heard(core);
 	out->msg.hello.state = paxos_core_hangs(core) ? PAXOS_STATE_NON_VOTING : core->state;
 	out->msg.hello.manual = core->config.manual;
+	out->msg.hello.encrypt = core->config.encrypt;
 	out->msg.hello.journal = !core->volatile_store;
 	out->msg.hello.silenced = paxos_core_is_silenced(core) || paxos_core_hangs(core);
 	out->msg.hello.saved = core->saved;

@@ -104,6 +104,7 @@ struct paxos_durable {
  * @timeout_min: shortest election timeout in ms
  * @timeout_max: longest election timeout in ms
  * @manual: if this node loses its state, the leader must not automatically let it vote again
+ * @encrypt: this node sends and takes only encrypted messages
  * @place: address of this node
  * @incarnation: incarnation of this node
  * @key: the first key for authentication tags, all zero for "auth none"; the keys that are in use
@@ -125,6 +126,7 @@ struct paxos_config {
 	u32 timeout_min;
 	u32 timeout_max;
 	bool manual;
+	bool encrypt;
 	struct paxos_place place;
 	u8 incarnation[PAXOS_ID_BYTES];
 	struct paxos_key key;
@@ -158,6 +160,8 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
  * struct paxos_core - the state of a group at this node
  * @config: the operator's settings
  * @keys: keys for authentication tags
+ * @encrypting: members that have reported the setting "encrypt", perhaps in a replayed HELLO
+ * @overhead: see &paxos_outbox.overhead
  * @state: enum paxos_state
  * @identity: the group's identity, 0 = the group is not initialized on this node yet
  * @descent: the group's history of recoveries
@@ -252,6 +256,8 @@ static inline void paxos_change_release(struct paxos_change change[PAXOS_BASE_CH
 struct paxos_core {
 	struct paxos_config config;
 	struct paxos_keyring keys;
+	u64 encrypting;
+	u8 overhead;
 	u8 state;
 	u8 identity[PAXOS_ID_BYTES];
 	struct paxos_descent descent;

@@ -54,7 +54,9 @@
 	X(EQUIVOCATION, "equivocation", "it has a second value for one classic ballot")	\
 	X(DISAGREEMENT, "disagreement", "it contradicts a chosen value")		\
 	X(UNKNOWN, "unknown", "it asks for a value that this node lacks")		\
-	X(OUTBOX_FULL, "outbox-full", "the outbox has no room for an answer")
+	X(OUTBOX_FULL, "outbox-full", "the outbox has no room for an answer")		\
+	X(CLEAR, "clear", "it is not encrypted, but this node has \"encrypt\"")		\
+	X(NO_CIPHER, "no-cipher", "it is encrypted, but this kernel lacks the cipher")
 
 enum paxos_reason {
 #define X(name, text, doc) PAXOS_REASON_##name,

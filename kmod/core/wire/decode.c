@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Decodes the wire format of messages. */
 
+#include "cipher.h"
 #include "layout.h"
 #include "types/ballot.h"
 
-/* The part of a datagram that is not decoded yet, and the first fault that was found. */
+/*
+ * The part of a datagram that is not decoded yet, and the first fault that was found. @length is
+ * that of the whole message.
+ */
 struct reader {
 	const u8 *at;
 	size_t left;
+	size_t length;
 	enum paxos_reason reason;
 };
 
@@ -124,6 +129,7 @@ static void decode_hello(struct reader *r, struct paxos_msg *m)
 	m->hello.manual = w.flags & PAXOS_WIRE_HELLO_MANUAL;
 	m->hello.journal = w.flags & PAXOS_WIRE_HELLO_JOURNAL;
 	m->hello.silenced = w.flags & PAXOS_WIRE_HELLO_SILENCED;
+	m->hello.encrypt = w.flags & PAXOS_WIRE_HELLO_ENCRYPT;
 	m->hello.key = be16_to_cpu(w.key);
 	m->hello.above = be32_to_cpu(w.above);
 	reader_check(r, w.state <= PAXOS_STATE_NON_VOTING);
@@ -132,7 +138,7 @@ static void decode_hello(struct reader *r, struct paxos_msg *m)
 	reader_check(r, !m->hello.highest || paxos_ballot_is_valid(m->hello.highest));
 	reader_check(r, !m->hello.follows || paxos_ballot_is_valid(m->hello.follows));
 	reader_check(r, !(w.flags & ~(PAXOS_WIRE_HELLO_MANUAL | PAXOS_WIRE_HELLO_JOURNAL |
-				      PAXOS_WIRE_HELLO_SILENCED)));
+				      PAXOS_WIRE_HELLO_SILENCED | PAXOS_WIRE_HELLO_ENCRYPT)));
 }
 
 /*
@@ -795,14 +801,13 @@ static bool is_long(size_t length)
 
 static void decode_path(struct reader *r, struct paxos_msg *m)
 {
-	const size_t length = PAXOS_WIRE_FRAME + r->left;
 	struct paxos_wire_path w;
 
 	if (!reader_get(r, &w, sizeof(w)))
 		return;
 	m->path.nonce = be64_to_cpu(w.nonce);
 	m->path.answer = w.arrived;
-	m->path.length = m->path.answer ? be16_to_cpu(w.arrived) : (u16)length;
+	m->path.length = m->path.answer ? be16_to_cpu(w.arrived) : (u16)r->length;
 	reader_check(r, m->path.nonce && is_long(m->path.length));
 	reader_check_zero(r, w.pad, sizeof(w.pad));
 	if (m->path.answer)
@@ -912,7 +917,7 @@ enum paxos_reason paxos_wire_peek(const u8 *buf, size_t len, u32 *group, u8 *sen
  * @entry: room for PAXOS_ENTRIES_MAX entries
  *
  * This function checks every field that can be checked without the group's state. It does not check
- * the tag, so call paxos_keyring_check() first.
+ * the tag, so call paxos_keyring_check() or paxos_cipher_open() first.
  *
  * Context: any.
  * Return: PAXOS_REASON_OK, or why the datagram is refused. After a refusal, @header and @msg are
@@ -923,15 +928,22 @@ enum paxos_reason paxos_wire_decode(const u8 *buf, size_t len, struct paxos_head
 				    struct paxos_msg *msg, struct paxos_entry *entry)
 {
 	const struct header_at *p = (const void *)buf;
-	struct reader r = { .at = buf, .left = len - PAXOS_WIRE_TAG };
+	struct reader r = { .at = buf, .left = len - PAXOS_WIRE_TAG, .length = len };
 	enum paxos_reason reason;
 
 	reason = paxos_wire_peek(buf, len, &header->group, &header->sender);
 	if (reason != PAXOS_REASON_OK)
 		return reason;
 	reader_take(&r, sizeof(*p));
-	if (p->w.flags & ~PAXOS_WIRE_HEADER_UNIVERSAL)
-		return PAXOS_REASON_PADDING;
+	header->encrypted = false;
+	if (p->w.flags & ~PAXOS_WIRE_HEADER_UNIVERSAL) {
+		if (p->w.flags != PAXOS_WIRE_HEADER_ENCRYPTED || !paxos_cipher_covers(p->w.type))
+			return PAXOS_REASON_PADDING;
+		if (r.left < PAXOS_WIRE_OVERHEAD)
+			return PAXOS_REASON_SHORT;
+		r.left -= PAXOS_WIRE_OVERHEAD;
+		header->encrypted = true;
+	}
 	header->key = be16_to_cpu(p->w.key);
 	header->type = p->w.type;
 	header->boot = be32_to_cpu(p->w.boot);

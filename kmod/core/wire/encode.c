@@ -65,7 +65,8 @@ static u8 *encode_hello(u8 *at, const struct paxos_msg *m)
 		.state = m->hello.state,
 		.flags = (u8)((m->hello.manual ? PAXOS_WIRE_HELLO_MANUAL : 0) |
 			      (m->hello.journal ? PAXOS_WIRE_HELLO_JOURNAL : 0) |
-			      (m->hello.silenced ? PAXOS_WIRE_HELLO_SILENCED : 0)),
+			      (m->hello.silenced ? PAXOS_WIRE_HELLO_SILENCED : 0) |
+			      (m->hello.encrypt ? PAXOS_WIRE_HELLO_ENCRYPT : 0)),
 		.key = cpu_to_be16(m->hello.key),
 		.above = cpu_to_be32(m->hello.above),
 	};

@@ -29,10 +29,10 @@ static_assert(sizeof(struct paxos_wire_submit) == 32, "no holes");
 static_assert(sizeof(struct paxos_wire_any) == 32, "no holes");
 static_assert(sizeof(struct paxos_wire_path) == 16, "no holes");
 static_assert(PAXOS_WIRE_FRAME + sizeof(struct paxos_wire_fragment) + PAXOS_WIRE_FRAGMENT_SIZE <=
-	      PAXOS_WIRE_MAX, "a FRAGMENT fits");
+	      PAXOS_WIRE_MAX - PAXOS_WIRE_OVERHEAD, "a FRAGMENT fits");
 static_assert(PAXOS_WIRE_FRAME + sizeof(struct paxos_wire_accept) +
-	      sizeof(struct paxos_wire_entry) + PAXOS_INLINE_MAX <= PAXOS_WIRE_MAX,
-	      "an ACCEPT with one inline value fits");
+	      sizeof(struct paxos_wire_entry) + PAXOS_INLINE_MAX <=
+	      PAXOS_WIRE_MAX - PAXOS_WIRE_OVERHEAD, "an ACCEPT with one inline value fits");
 
 /*
  * These wrappers allow a wire struct at any alignment, so that the code can access the struct

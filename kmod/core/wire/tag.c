@@ -51,6 +51,31 @@ static u16 key_id(const u8 *buf)
 	return be16_to_cpu(id);
 }
 
+/* paxos_rekey_derive() hashes longer inputs, with other purposes. */
+static void derive_key(u8 out[PAXOS_KEY_LEN], const char *purpose, const u8 secret[PAXOS_KEY_LEN])
+{
+	u8 in[16 + PAXOS_KEY_LEN] = { };
+
+	memcpy(in, purpose, strlen(purpose));
+	memcpy(in + 16, secret, PAXOS_KEY_LEN);
+	paxos_blake2s(out, in, sizeof(in));
+	memzero_explicit(in, sizeof(in));
+}
+
+static void derive_cipher_keys(struct paxos_key *key, const u8 secret[PAXOS_KEY_LEN])
+{
+	u8 bytes[PAXOS_KEY_LEN];
+	int i;
+
+	derive_key(key->cipher, "paxos cipher", secret);
+	derive_key(bytes, "paxos nonce", secret);
+	for (i = 0; i < 4; i++)
+		key->nonce_outer[i / 2][i % 2] = read_be64(bytes + 8 * i);
+	derive_key(bytes, "paxos inner", secret);
+	memcpy(key->nonce_inner, bytes, sizeof(key->nonce_inner));
+	memzero_explicit(bytes, sizeof(bytes));
+}
+
 /**
  * paxos_key_make - make a key from the bytes of a key file
  * @key: filled in
@@ -67,6 +92,7 @@ void paxos_key_make(struct paxos_key *key, const u8 secret[PAXOS_KEY_LEN])
 	key->mark = paxos_siphash(key->half[0], secret, PAXOS_KEY_LEN) | 1;
 	/* The id 0 is reserved for "auth none". The id is a hash, so it does not reveal the key. */
 	key->id = (u16)(1 + paxos_siphash(key->half[1], NULL, 0) % U16_MAX);
+	derive_cipher_keys(key, secret);
 }
 
 /* Derive the key of the universal hash. No other input of @key->half[1] has 16 bytes. */

@@ -11,15 +11,21 @@
 #include "wire.h"
 
 /**
- * struct paxos_key - a key for tags
+ * struct paxos_key - a key for tags and for encryption
  * @half: two SipHash keys; all zero for "auth none"
  * @mark: hash of the key, used to compare keys; the hash is never sent; 0 for "auth none"
  * @id: number that identifies the key in the header of a datagram, 0 for "auth none"
+ * @cipher: key of the cipher
+ * @nonce_outer: SipHash-2-4 keys for the two halves of a nonce
+ * @nonce_inner: SipHash-1-3 key that reduces a message for its nonce
  */
 struct paxos_key {
 	u64 half[2][2];
 	u64 mark;
 	u16 id;
+	u8 cipher[PAXOS_KEY_LEN];
+	u64 nonce_outer[2][2];
+	u8 nonce_inner[16];
 };
 
 /* If a message has more bytes than this, its body is first hashed with the faster SipHash-1-3. */

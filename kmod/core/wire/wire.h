@@ -47,6 +47,7 @@
  * @identity: identity of the group, zero before init
  * @key: id of the key that made the tag of a received message. The field is unused for sending,
  *	because paxos_tag_seal() writes the id.
+ * @encrypted: a received message was encrypted; unused for sending
  */
 struct paxos_header {
 	u8 type;
@@ -58,6 +59,7 @@ struct paxos_header {
 	u64 membership;
 	u8 incarnation[PAXOS_ID_BYTES];
 	u8 identity[PAXOS_ID_BYTES];
+	bool encrypted;
 };
 
 /**
@@ -236,6 +238,7 @@ struct paxos_msg {
 			bool manual;
 			bool journal;
 			bool silenced;
+			bool encrypt;
 			u16 key;
 			u32 above;
 		} hello;
