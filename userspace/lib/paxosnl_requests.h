@@ -1256,6 +1256,11 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
  * @public_address: address at which the members reach this node, if NAT translates it to the local
  *	address; family 0 = none, and not valid. It changes only in a call that has the local
  *	address and "force", and the local address as its value removes it. Since version 0.3.
+ * @has_encrypt: @encrypt is valid; in a reply, only if that is true. Since version 0.4.
+ * @encrypt: this node sends and takes only encrypted datagrams. In a running group, each member
+ *	must be able to encrypt, unless the call has "force"; the error is -EPROTONOSUPPORT. The
+ *	members take the setting for stored, so store it before the call.
+ * @spare: zero
  *
  * A setting that is not valid gets its default in a new group, and stays as it is in a running one.
  */
@@ -1268,6 +1273,9 @@ struct paxosnl_path {
 	uint32_t dscp;
 	uint32_t fwmark;
 	struct paxosnl_address public_address;
+	bool has_encrypt;
+	bool encrypt;
+	uint8_t spare[2];
 };
 
 /**

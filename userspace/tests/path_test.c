@@ -69,11 +69,24 @@ static void public_address_beyond_the_size_is_not_sent(void)
 	check(!paxosnl_group_set_path(&nl, &group, &path) && length > bare);
 }
 
+static void encrypt_beyond_the_size_is_not_sent(void)
+{
+	struct paxosnl_path path = { .has_encrypt = true };
+	uint32_t bare;
+
+	path.size = offsetof(struct paxosnl_path, has_encrypt);
+	check(!paxosnl_group_set_path(&nl, &group, &path));
+	bare = length;
+	path.size = sizeof(path);
+	check(!paxosnl_group_set_path(&nl, &group, &path) && length > bare);
+}
+
 int main(void)
 {
 	run(short_path_is_refused);
 	run(result_ends_at_its_size);
 	run(unknown_setting_is_refused_unless_zero);
 	run(public_address_beyond_the_size_is_not_sent);
+	run(encrypt_beyond_the_size_is_not_sent);
 	return finish();
 }

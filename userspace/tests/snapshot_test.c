@@ -15,6 +15,7 @@
 
 #include "driver/reader.h"
 #include "netlink/nl.h"
+#include "peer/record.h"
 #include "peer/transfer.h"
 #include "snapshot/commands.h"
 #include "tap.h"
@@ -75,8 +76,14 @@ int __wrap_base_put(struct paxosnl *h, uint8_t command, const char *name, const 
 	return s->base->identity[0] == group.identity[0] ? 0 : -ESTALE;
 }
 
+/* By node: it encrypts from this request for a key on, 0 = never. */
+static unsigned int encrypts_in[3];
+
 int __wrap_base_derive_key(struct paxosnl *h, const char *name, struct transfer_key *key)
 {
+	if (encrypts_in[group.node] == 1 && !key->encrypted)
+		return -EPROTONOSUPPORT;
+	encrypts_in[group.node] -= encrypts_in[group.node] > 1;
 	memcpy(key->bytes, key->nonces, sizeof(key->bytes));
 	key->bytes[0] ^= secret;
 	return 0;
@@ -666,6 +673,73 @@ static void transfer_needs_the_key_and_finds_each_change(void)
 	check(transfer(&(struct line){ .least = 2 }) == -ENODATA && !saved());
 }
 
+static void encrypted_transfer_finds_each_change(void)
+{
+	/* After the source's nonce and its tag come zeros, nonce, tag and length; later a block. */
+	static const size_t sealed[] = { 33, 40, 60, 70, 1000, SNAPSHOT_BLOCK };
+	struct line line = { .blocks = 0 };
+	size_t i;
+
+	begin();
+	value(7, 1);
+	state.count = 1;
+	trim(save);
+	encrypts_in[2] = 1;
+	for (i = 0; i < ARRAY_SIZE(sealed); i++)
+		check(transfer(&(struct line){ .flip = sealed[i] }) == -EKEYREJECTED);
+	check(!transfer(&line) && line.received > LENGTH);
+	check(!restart(&application) && state.count == 1);
+	encrypts_in[2] = 0;
+}
+
+static void source_that_encrypts_sends_nothing_in_the_clear(void)
+{
+	struct line line = { .blocks = 0 };
+	unsigned int request;
+
+	begin();
+	value(7, 1);
+	trim(save);
+	/* It begins before the hello, before the index, and before each of the first two blocks. */
+	for (request = 1; request <= 5; request++) {
+		encrypts_in[1] = request;
+		check(transfer(&line) == -ECONNRESET && !saved());
+		check(line.received <= (request < 4 ? 0 : request - 3) * SNAPSHOT_BLOCK);
+	}
+	encrypts_in[1] = 0;
+}
+
+static void encrypted_message_may_follow_signs_of_life(void)
+{
+	struct transfer from = { .source = true, .key.encrypted = true, .messages = 3 }, to = from;
+	uint64_t length = 77;
+	int fd[2];
+
+	check(!socketpair(AF_UNIX, SOCK_STREAM, 0, fd));
+	from.fd = fd[0];
+	to.fd = fd[1];
+	to.source = false;
+	check(write(from.fd, "\0\0\0", 4) == 4);
+	check(!transfer_put_rest(&from, &length, sizeof(length), 4));
+	length = 0;
+	check(!transfer_get(&to, &length, sizeof(length)) && length == 77);
+	close(fd[0]);
+	close(fd[1]);
+}
+
+static void clones_with_one_transfer_key_share_no_nonce(void)
+{
+	const struct transfer_key key = { .encrypted = true };
+	struct record_head head[2];
+	char text[] = "ab";
+
+	record_seal(&key, 7, &head[0], &text[0], &text[0], 1);
+	record_seal(&key, 7, &head[1], &text[1], &text[1], 1);
+	check(memcmp(head[0].nonce, head[1].nonce, sizeof(head->nonce)));
+	check(record_open(&key, 7, &head[0], &text[0], 1) && text[0] == 'a');
+	check(!record_open(&key, 9, &head[1], &text[1], 1));
+}
+
 /*
  * If the source always used the same nonce, a host without the key could replay the recorded
  * messages of a receiver and so get the snapshot.
@@ -894,6 +968,10 @@ int main(void)
 	run(long_transfer_flushes_seldom_and_heeds_a_failure);
 	run(source_sets_aside_only_a_snapshot_that_is_damaged_there);
 	run(transfer_needs_the_key_and_finds_each_change);
+	run(encrypted_transfer_finds_each_change);
+	run(source_that_encrypts_sends_nothing_in_the_clear);
+	run(encrypted_message_may_follow_signs_of_life);
+	run(clones_with_one_transfer_key_share_no_nonce);
 	run(each_transfer_gets_another_nonce_from_the_source);
 	run(members_are_asked_at_once);
 	run(wait_for_a_hanging_save_ends);

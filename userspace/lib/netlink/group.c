@@ -13,6 +13,7 @@
 #define PATH_SIZE_MIN	(offsetof(struct paxosnl_path, fwmark) + sizeof(uint32_t))
 #define PATH_SIZE_PUBLIC \
 	(offsetof(struct paxosnl_path, public_address) + sizeof(struct paxosnl_address))
+#define PATH_SIZE_ENCRYPT	offsetof(struct paxosnl_path, spare)
 
 struct group_dump {
 	paxosnl_group_cb cb;
@@ -30,6 +31,8 @@ static void path_decode(const struct nlattr **tb, struct paxosnl_path *path)
 	path->fwmark = nl_u32(tb[PAXOS_A_GROUP_FWMARK]);
 	nl_address(&path->public_address, tb[PAXOS_A_GROUP_PUBLIC_IPV4],
 		   tb[PAXOS_A_GROUP_PUBLIC_IPV6], tb[PAXOS_A_GROUP_PUBLIC_PORT]);
+	path->encrypt = nl_u32(tb[PAXOS_A_GROUP_ENCRYPT]);
+	path->has_encrypt = path->encrypt;
 }
 
 /* A module before 0.4 sends only a text. The first words that fit count. */
@@ -124,6 +127,9 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	group->why = nl_string(tb[PAXOS_A_GROUP_WHY]);
 	path_decode(tb, &nl->path);
 	nl->misplaced = tb[PAXOS_A_GROUP_MISPLACED];
+	nl->encrypt_missing = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_MISSING]);
+	nl->encrypt_differs = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_DIFFERS]);
+	nl->encrypt_unable = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_UNABLE]);
 	nl->cause = nl_u32(tb[PAXOS_A_GROUP_CAUSE]) ? : cause_of_text(group);
 }
 
@@ -218,7 +224,7 @@ static void group_put_trimming(struct nlmsghdr *nlh, const struct paxosnl_group 
 
 static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct paxosnl_path *path)
 {
-	bool has_public;
+	bool has_public, has_encrypt;
 	size_t i;
 	int rc;
 
@@ -228,7 +234,7 @@ static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct pax
 		return nl_errorf(nl, -EINVAL,
 				 "invalid size %u: expected sizeof(struct paxosnl_path)",
 				 path->size);
-	for (i = sizeof(*path); i < path->size; i++)
+	for (i = offsetof(struct paxosnl_path, spare); i < path->size; i++)
 		if (((const char *)path)[i])
 			return nl_errorf(nl, -E2BIG,
 					 "the path has a setting that libpaxosnl %s lacks",
@@ -246,10 +252,14 @@ static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct pax
 	if (has_public)
 		nl_put_address(nlh, PAXOS_A_GROUP_PUBLIC_IPV4, PAXOS_A_GROUP_PUBLIC_IPV6,
 			       PAXOS_A_GROUP_PUBLIC_PORT, &path->public_address);
+	has_encrypt = path->size >= PATH_SIZE_ENCRYPT && path->has_encrypt;
+	if (has_encrypt)
+		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_ENCRYPT, path->encrypt);
 	rc = nl_talk(nl, nlh, NULL, NULL);
 	/* This is the text of the kernel's netlink parser. */
 	if (rc == -EINVAL && !strcmp(nl->error, "Unknown attribute type"))
-		snprintf(nl->error, sizeof(nl->error), "%s", has_public ?
+		snprintf(nl->error, sizeof(nl->error), "%s", has_encrypt ?
+			 "the loaded module lacks encrypt: it needs version 0.4" : has_public ?
 			 "the loaded module lacks the public address: it needs version 0.3" :
 			 "the loaded module lacks dev, dscp and fwmark: they need version 0.2");
 	return rc;

@@ -110,6 +110,9 @@ struct paxosnl {
 	uint32_t unawaited;	/* number of the last request that nl_send_only() sent */
 	struct paxosnl_path path;	/* of the group that was decoded last */
 	bool misplaced;			/* its log has another address for this node */
+	uint64_t encrypt_missing;	/* its attributes of these names */
+	uint64_t encrypt_differs;
+	uint64_t encrypt_unable;
 	uint32_t cause;			/* its "why" as an enum paxos_cause, 0 = none */
 	char member_version[32];	/* of the member that was decoded last */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */

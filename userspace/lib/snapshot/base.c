@@ -78,7 +78,10 @@ static int base_key_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *dat
 	return 0;
 }
 
-/* Ask the kernel to derive @key->bytes from the group's key and @key->nonces. */
+/*
+ * Ask the kernel to derive @key->bytes from the group's key and @key->nonces. Returns
+ * -EPROTONOSUPPORT if the transfer would have to be encrypted.
+ */
 int base_derive_key(struct paxosnl *nl, const char *group, struct transfer_key *key)
 {
 	struct nlmsghdr *nlh = base_request(nl, PAXOS_CMD_TRANSFER_KEY_GET, group);
@@ -86,5 +89,7 @@ int base_derive_key(struct paxosnl *nl, const char *group, struct transfer_key *
 	mnl_attr_put(nlh, PAXOS_A_SNAPSHOT_NONCES, sizeof(key->nonces), key->nonces);
 	if (key->has_id)
 		mnl_attr_put_u32(nlh, PAXOS_A_SNAPSHOT_KEY_ID, key->id);
+	if (key->encrypted)
+		mnl_attr_put(nlh, PAXOS_A_SNAPSHOT_ENCRYPTED, 0, NULL);
 	return nl_talk(nl, nlh, base_key_cb, key);
 }

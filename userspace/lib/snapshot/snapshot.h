@@ -133,6 +133,7 @@ int spool_copy(const char *dir, struct snapshot *s, struct snapshot *copy);
 /**
  * struct transfer_key - the key for one transfer of a snapshot between two nodes
  * @has_id: @id is valid; if false, base_derive_key() gets @id from the kernel
+ * @encrypted: the transfer is encrypted
  * @id: tells which of the group's keys is used to derive @bytes
  * @nonces: two strings of random bytes; the snapshot's receiver makes one, and its sender makes the
  *	other
@@ -140,6 +141,7 @@ int spool_copy(const char *dir, struct snapshot *s, struct snapshot *copy);
  */
 struct transfer_key {
 	bool has_id;
+	bool encrypted;
 	uint32_t id;
 	uint8_t nonces[2][PAXOS_NONCES_LEN / 2];
 	uint8_t bytes[PAXOS_KEY_LEN];

@@ -21,6 +21,17 @@
 
 #define CLOCK_SLACK	3600000000ull	/* microseconds by which two good clocks may differ */
 
+/* The backup may be older than the setting, so keep that of the host or of the file "hosts". */
+static void restore_keep_encrypt(struct restore *r, const struct stored *other)
+{
+	struct group_spec *spec = &r->b.group.spec;
+
+	if (!other->spec.path.encrypt || spec->group.auth != PAXOS_AUTH_KEY)
+		return;
+	spec->path.has_encrypt = true;
+	spec->path.encrypt = true;
+}
+
 static int restore_take_hosts(struct restore *r, const char *path)
 {
 	struct stored *s = &r->b.group, hosts;
@@ -34,6 +45,7 @@ static int restore_take_hosts(struct restore *r, const char *path)
 		s->spec.key = hosts.spec.key;
 		s->spec.group.auth = hosts.spec.group.auth;
 		s->spec.group.key = hosts.spec.group.key ? s->spec.key.bytes : NULL;
+		restore_keep_encrypt(r, &hosts);
 	}
 	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
 		s->member[i] = hosts.member[i];
@@ -160,6 +172,7 @@ static int restore_check_stored(struct restore *r, bool *stopped)
 	if (own.spec.group.id != r->b.group.spec.group.id)
 		return restore_refuse_own(r);
 	probe_list(r, &own);
+	restore_keep_encrypt(r, &own);
 	rc = cluster_find(r->ctl, r->name, &group, &runs);
 	if (rc)
 		return rc;
@@ -290,6 +303,7 @@ static int restore_run(struct restore *r)
 	if (rc)
 		return rc;
 	return cluster_await(r->ctl, r->name, s->joining == r->node, r->timeout) ? :
+	       (r->repeated ? EXIT_DONE : encrypt_adopt(r->ctl, r->name)) ? :
 	       stored_update(r->ctl, r->name) ? : restore_print(r);
 }
 

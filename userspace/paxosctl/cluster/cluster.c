@@ -273,9 +273,10 @@ static const struct command commands[] = {
 	  "create NAME HOST... [ file FILE ] [ id N ] [ log-size N ] [ trim POLICY ]\n"
 	  "                        [ window N ] [ window-bytes N ] [ fast ] [ quorum fast N ]\n"
 	  "                        [ quorum 1 N ] [ quorum 2 N ] [ dscp N ] [ fwmark N ]\n"
-	  "                        [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
+	  "                        [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ] [ encrypt ]\n"
 	  "       Write the file NAME.cluster, with a new key. HOST is a name or an address,\n"
-	  "       perhaps with :PORT. Copy the file to each host for \"cluster join\"." },
+	  "       perhaps with :PORT. Copy the file to each host for \"cluster join\".\n"
+	  "       encrypt: nobody without the key can read the values on the network." },
 	{ "join", cluster_join,
 	  "join FILE [ journal PATH ] [ node N [ local ADDR ] ] [ wait ] [ alone ]\n"
 	  "                        [ timeout MS ]\n"

@@ -455,6 +455,8 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 		return fail_mistaken(ctl, &s, &j);
 	if (!rc)
 		mark_drop(name);
+	if (!rc && j.fresh)
+		rc = encrypt_adopt(ctl, name);
 	return rc ? : stored_update(ctl, name) ? : cluster_check_public(ctl, name) ? :
 	       print_joined(ctl, name);
 }

@@ -7,7 +7,7 @@
 
 /* settings.c */
 
-#define SETTINGS	23	/* number of the keywords of "group add" */
+#define SETTINGS	24	/* number of the keywords of "group add" */
 
 enum settings_use {
 	SETTINGS_ADD,		/* "group add" */
@@ -69,6 +69,13 @@ bool group_has_changes(const struct paxosnl_group *group, const struct paxosnl_p
 int group_request(struct ctl *ctl, const struct paxosnl_group *group,
 		  const struct paxosnl_path *path);
 int group_resume(struct ctl *ctl, struct stored *s);
+
+/* encrypt.c */
+
+int encrypt_change(struct ctl *ctl, const char *name, bool on, bool force);
+bool encrypt_is_complete(const struct paxosnl *nl, const struct paxosnl_group *group);
+void encrypt_note(struct ctl *ctl, const char *name);
+int encrypt_adopt(struct ctl *ctl, const char *name);
 
 /* member.c */
 

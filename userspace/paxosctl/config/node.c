@@ -89,7 +89,8 @@ int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl
 bool group_has_changes(const struct paxosnl_group *group, const struct paxosnl_path *path)
 {
 	return group->log_size || group->heartbeat || group->timeout_min || group->key ||
-	       group->local.family || group->trim_policy || path->has_dscp || path->has_fwmark;
+	       group->local.family || group->trim_policy || path->has_dscp || path->has_fwmark ||
+	       path->has_encrypt;
 }
 
 /* Sends the request of group_change() to the kernel. */

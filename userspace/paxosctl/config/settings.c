@@ -53,6 +53,7 @@ static const struct setting settings[] = {
 	{ "volatile", ARG_CONST, AT(group.store), OF_HOST, PAXOS_STORE_VOLATILE },
 	{ "key", ARG_KEY, AT(key), NEEDED | OF_HOST | CHANGES, .or = "auth" },
 	{ "auth", ARG_WORD, AT(group.auth) },
+	{ "encrypt", ARG_FLAG, AT(path.encrypt), CHANGES },
 	{ "learner", ARG_CONST, AT(group.role), OF_HOST, PAXOS_ROLE_LEARNER },
 	{ "manual-return", ARG_FLAG, AT(group.manual_return) },
 	{ "window", ARG_U32, AT(group.window), 0, 1, UINT32_MAX, { 1024 } },
@@ -73,7 +74,8 @@ static bool setting_is_taken(const struct setting *s, enum settings_use use)
 {
 	if (use == SETTINGS_CREATE)
 		return !(s->flags & OF_HOST) && strcmp(s->keyword, "auth");
-	return use != SETTINGS_SET || s->flags & CHANGES;
+	/* In "group set", a flag is followed by "on" or "off". */
+	return use != SETTINGS_SET || (s->flags & CHANGES && s->type != ARG_FLAG);
 }
 
 static bool setting_is_required(const struct setting *s, enum settings_use use)
@@ -120,6 +122,7 @@ int settings_parse(int argc, char **argv, struct group_spec *spec, struct arg *a
 	spec->path.has_dev = is_seen(args, count, "dev");
 	spec->path.has_dscp = is_seen(args, count, "dscp");
 	spec->path.has_fwmark = is_seen(args, count, "fwmark");
+	spec->path.has_encrypt = spec->path.encrypt;
 	if (is_seen(args, count, "key")) {
 		spec->group.auth = PAXOS_AUTH_KEY;
 		spec->group.key = spec->key.bytes;
@@ -149,6 +152,8 @@ int group_parse_as(int argc, char **argv, struct group_spec *spec, enum settings
 		if (args[i].seen && args[i].or && is_seen(args, count, args[i].or))
 			return fail("\"%s\" and \"%s%s\" exclude each other", args[i].name,
 				    args[i].or, settings[i].type == ARG_KEY ? " none" : "");
+	if (spec->path.encrypt && group->auth == PAXOS_AUTH_NONE)
+		return fail("\"encrypt\" needs a key, and excludes \"auth none\"");
 	snprintf(spec->name, sizeof(spec->name), "%s", group->name);
 	group->name = spec->name;
 	group->journal_file = group->store ? NULL : spec->journal;

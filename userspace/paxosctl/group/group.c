@@ -77,19 +77,27 @@ static int group_move(struct ctl *ctl, const char *name, bool force)
  * group_change - change the settings or the address of a group
  * @ctl: the context
  * @group: the changes, see paxosnl_group_set()
- * @path: changes to the device and the marks
+ * @path: changes to the device, the marks and the encryption
  *
  * Return: an exit code.
  */
 int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 		 const struct paxosnl_path *path)
 {
+	struct paxosnl_path rest = *path;
 	int rc = EXIT_DONE, lock = -1;
 
+	rest.has_encrypt = false;
+	if (path->has_encrypt) {
+		rc = encrypt_change(ctl, group->name, path->encrypt, group->force) ? :
+		     stored_note(ctl, group->name);
+		if (rc || !group_has_changes(group, &rest))
+			return rc;
+	}
 	if (group->log_size)
 		rc = enlarge_prepare(ctl, group->name, group->log_size, &lock);
 	if (!rc)
-		rc = (group->key ? stored_change_key : group_request)(ctl, group, path);
+		rc = (group->key ? stored_change_key : group_request)(ctl, group, &rest);
 	/* The stored configuration has a log size that the node has refused. */
 	if (rc && lock >= 0)
 		stored_update(ctl, group->name);
@@ -114,13 +122,14 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	struct paxosnl_group *group = &spec.group;
 	struct paxosnl_path *path = &spec.path;
 	bool no_dev = false, settings;
-	uint32_t fast = 0;
-	struct arg args[3 + SETTINGS] = {
+	uint32_t fast = 0, encrypt = 0;
+	struct arg args[4 + SETTINGS] = {
 		{ "force", ARG_FLAG, &group->force },
 		{ "fast", ARG_WORD, &fast, .words = switches },
 		{ "nodev", ARG_FLAG, &no_dev },
+		{ "encrypt", ARG_WORD, &encrypt, .words = switches },
 	};
-	size_t count = 3;
+	size_t count = 4;
 	int rc;
 
 	settings_args(&spec, SETTINGS_SET, args, &count);
@@ -129,15 +138,17 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	if (!rc && path->has_dev && no_dev)
 		rc = fail("\"dev\" and \"nodev\" exclude each other");
 	path->has_dev |= no_dev;
+	path->has_encrypt = encrypt;
+	path->encrypt = encrypt == 2;
 	if (!rc && path->has_dev && !group->local.family)
 		rc = fail("\"dev\" and \"nodev\" work only with \"local\"");
 	if (!rc && path->public_address.family && !group->local.family)
 		rc = fail("\"public\" works only with \"local\"");
 	settings = group_has_changes(group, path);
 	if (!rc && !settings && !fast)
-		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key, dscp, fwmark, local or fast");
-	if (!rc && group->force && !group->key && !group->local.family)
-		rc = fail("\"force\" works only with \"key\" or \"local\"");
+		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key, encrypt, dscp, fwmark, local or fast");
+	if (!rc && group->force && !group->key && !group->local.family && !path->encrypt)
+		rc = fail("\"force\" works only with \"key\" or \"local\", and with \"encrypt on\"");
 	if (!rc)
 		rc = ctl_open(ctl);
 	if (!rc && group->force && group_only_moves(*group, path))
@@ -145,6 +156,8 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	rc = settings ? group_change(ctl, group, path) : EXIT_DONE;
+	if (!rc && encrypt)
+		encrypt_note(ctl, group->name);
 	if (!rc && fast)
 		rc = voters_set_fast(ctl, group->name, fast == 2, MOVE_TIMEOUT);
 	if (rc || !group->trim_policy || !helper_is_missing(ctl, group->name))
@@ -260,7 +273,7 @@ static const struct command commands[] = {
 	{ "show", group_show, "show [ NAME ] [ batch ]" },
 	{ "add", group_add,
 	  "add NAME id N node N local ADDR[:PORT]\n"
-	  "                      { journal PATH | volatile } { key FILE | auth none }\n"
+	  "                      { journal PATH | volatile } { key FILE [ encrypt ] | auth none }\n"
 	  "                      [ learner ] [ window N ] [ window-bytes N ] [ log-size N ]\n"
 	  "                      [ quorum 1 N ] [ quorum 2 N ] [ fast ] [ quorum fast N ]\n"
 	  "                      [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
@@ -278,9 +291,10 @@ static const struct command commands[] = {
 	  "set NAME [ log-size N ] [ heartbeat MS ] [ timeout MIN MAX ]\n"
 	  "                      [ trim { auto | manual | keep N | after-snapshot } ]\n"
 	  "                      [ key FILE [ force ] ] [ fast { on | off } ]\n"
-	  "                      [ dscp N ] [ fwmark N ]\n"
+	  "                      [ encrypt { on [ force ] | off } ] [ dscp N ] [ fwmark N ]\n"
 	  "       group set NAME local ADDR[:PORT] [ public ADDR[:PORT] ]\n"
 	  "                      [ dev NAME | nodev ] [ force ]\n"
+	  "       encrypt: run this on each host. force: even if a member cannot encrypt.\n"
 	  "       log-size: the journal grows if it is too short. It never shrinks.\n"
 	  "       local: do not remove the old address from this host until the command ends." },
 	{ "enlarge", group_enlarge,

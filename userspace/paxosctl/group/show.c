@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "group.h"
+#include "netlink/nl.h"
 
 /*
  * Would this node lose useful votes if its group were deleted? That can happen only to a volatile
@@ -107,6 +108,17 @@ static void group_print_path(struct print *p, const struct paxosnl *nl)
 		print_string(p, NULL, "fwmark", mark);
 }
 
+static void group_print_encryption(struct print *p, const struct paxosnl *nl,
+				   const struct paxosnl_group *group)
+{
+	const bool complete = encrypt_is_complete(nl, group);
+
+	if (p->json || !complete)
+		print_bool(p, "encrypt", "encrypt on", nl->path.encrypt);
+	print_bool(p, "encrypted", "encrypted", complete);
+	print_nodes(p, "encrypt-missing", "but not known to be on at node", nl->encrypt_missing);
+}
+
 /**
  * group_print - print the fields of a group, between print_begin() and print_end()
  * @ctl: the context
@@ -134,6 +146,7 @@ void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl
 		print_string(p, "key-file", "key", group->key_file);
 	print_nodes(p, "key-missing", group->auth == PAXOS_AUTH_KEY ?
 		    "without this key: node" : "with a key: node", group->key_missing);
+	group_print_encryption(p, nl, group);
 	print_break(p);
 	print_number(p, "voters", "voters", group->voters);
 	print_number(p, "quorum-1", ", quorum of promises", group->quorum_1);

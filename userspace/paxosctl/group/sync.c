@@ -66,6 +66,7 @@ static int sync_settings(struct ctl *ctl, const struct group_spec *spec,
 	marks.public_address.family = 0;
 	dev.has_dscp = false;
 	dev.has_fwmark = false;
+	dev.has_encrypt = false;
 	if (group_has_changes(&change, &marks))
 		rc = group_change(ctl, &change, &marks);
 	if (!rc && (have->moving || moves))

@@ -3,6 +3,7 @@
 #include <sys/param.h>
 
 #include "check.h"
+#include "netlink/nl.h"
 #include "trim/trim.h"
 
 /**
@@ -73,6 +74,9 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 		else
 			found_warning(h, IS_OTHER_KEY, 0, "node %u has another key", node);
 	}
+	if (h->st.nl->encrypt_differs >> (node - 1) & 1)
+		found_doubt(h, IS_ENCRYPT_DIFFERS, node, "\"encrypt\" is %s at node",
+			    h->path.encrypt ? "on here, but off" : "off here, but on");
 	if (votes)
 		check_voter(s, member);
 	return 0;

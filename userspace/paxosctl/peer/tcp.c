@@ -316,7 +316,7 @@ static int tcp_serve(int fd, struct tcp_peer *peer)
 		return EXIT_DONE;
 	}
 	rc = fail("cannot send the snapshot of \"%s\": %s", peer->group,
-		  rc == -EBADMSG ? paxosnl_error(nl) : strerror(-rc));
+		  rc == -EBADMSG || rc == -EPROTONOSUPPORT ? paxosnl_error(nl) : strerror(-rc));
 	report_trouble(peer->group, TROUBLE_SEND, fail_last());
 	return rc;
 }

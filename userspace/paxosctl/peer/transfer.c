@@ -5,7 +5,7 @@
  * continues where an earlier one ended, even if the earlier transfer had another source.
  *
  * Each message has an authentication tag. The blocks need no tags, because the checksums in the
- * index protect them.
+ * index protect them. In an encrypted transfer, each block is a message, see record.c.
  */
 #include <endian.h>
 #include <errno.h>
@@ -18,6 +18,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "record.h"
 #include "transfer.h"
 #include "util/progress.h"
 
@@ -96,6 +97,17 @@ static int transfer_write(struct transfer *t, const void *bytes, size_t length, 
 	return 0;
 }
 
+static uint64_t transfer_number(struct transfer *t, bool from_source)
+{
+	return 2 * t->messages++ + from_source;
+}
+
+/* The first two messages have only the nonces for the key. */
+static bool transfer_encrypts(const struct transfer *t)
+{
+	return t->key.encrypted && t->messages >= 2;
+}
+
 /*
  * The tag covers the message's bytes, its number and its direction. So an attacker cannot use one
  * message of the connection in place of another.
@@ -103,7 +115,7 @@ static int transfer_write(struct transfer *t, const void *bytes, size_t length, 
 static void transfer_tag(struct transfer *t, bool from_source, const void *bytes, size_t length,
 			 uint8_t tag[TRANSFER_TAG])
 {
-	const uint64_t number = htobe64(2 * t->messages++ + from_source);
+	const uint64_t number = htobe64(transfer_number(t, from_source));
 	crypto_generichash_state state;
 
 	crypto_generichash_init(&state, t->key.bytes, sizeof(t->key.bytes), TRANSFER_TAG);
@@ -112,11 +124,35 @@ static void transfer_tag(struct transfer *t, bool from_source, const void *bytes
 	crypto_generichash_final(&state, tag, TRANSFER_TAG);
 }
 
-/* Send a message, whose first @sent bytes are on their way already. */
+static int transfer_put_record(struct transfer *t, const void *bytes, size_t length, size_t sent)
+{
+	struct record_head *head = malloc(sizeof(*head) + length);
+	int rc;
+
+	if (!head)
+		return -ENOMEM;
+	record_seal(&t->key, transfer_number(t, t->source), head, head + 1, bytes, length);
+	rc = transfer_write(t, (const char *)head + sent, sizeof(*head) + length - sent, 0);
+	free(head);
+	return rc;
+}
+
+static int transfer_get_record(struct transfer *t, void *bytes, size_t length)
+{
+	struct record_head head;
+	const int rc = transfer_read(t, &head, sizeof(head)) ? : transfer_read(t, bytes, length);
+
+	return rc ? : record_open(&t->key, transfer_number(t, !t->source), &head, bytes, length) ?
+		      0 : -EKEYREJECTED;
+}
+
+/* Send a message, of which up to four leading zeros, @sent, are on their way already. */
 int transfer_put_rest(struct transfer *t, const void *bytes, size_t length, size_t sent)
 {
 	uint8_t tag[TRANSFER_TAG];
 
+	if (transfer_encrypts(t))
+		return transfer_put_record(t, bytes, length, sent);
 	transfer_tag(t, t->source, bytes, length, tag);
 	return transfer_write(t, (const char *)bytes + sent, length - sent, MSG_MORE) ? :
 	       transfer_write(t, tag, sizeof(tag), 0);
@@ -139,6 +175,8 @@ static int transfer_check(struct transfer *t, const void *bytes, size_t length)
 
 int transfer_get(struct transfer *t, void *bytes, size_t length)
 {
+	if (transfer_encrypts(t))
+		return transfer_get_record(t, bytes, length);
 	return transfer_read(t, bytes, length) ? : transfer_check(t, bytes, length);
 }
 
@@ -159,6 +197,24 @@ int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 	       h->has_copy ? transfer_put(t, &copy, sizeof(copy)) : 0;
 }
 
+/* A transfer in the clear ends when its node begins to encrypt. The receiver then starts anew. */
+int transfer_check_form(const struct transfer *t, struct store *st)
+{
+	struct transfer_key key = { .has_id = false };
+	const int rc = t->key.encrypted ? 0 : base_derive_key(st->nl, st->name, &key);
+
+	sodium_memzero(&key, sizeof(key));
+	return rc == -EPROTONOSUPPORT ? rc : 0;
+}
+
+static int transfer_put_block(struct transfer *t, struct store *st, const void *bytes,
+			      size_t length)
+{
+	if (t->key.encrypted)
+		return transfer_put(t, bytes, length);
+	return transfer_check_form(t, st) ? : transfer_write(t, bytes, length, 0);
+}
+
 /* The receiver verifies each block, and gives up at a damaged one. Only then look for it here. */
 int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
 {
@@ -175,7 +231,8 @@ int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *
 			if (s->has_state)
 				store_note_need(st);
 			damage = snapshot_read_unverified(s, s->fd, i, bytes);
-			rc = damage ? : transfer_write(t, bytes, snapshot_block_length(s, i), 0);
+			rc = damage ? :
+			     transfer_put_block(t, st, bytes, snapshot_block_length(s, i));
 		}
 	}
 	for (; rc && !damage && first < i; first++)
@@ -194,12 +251,14 @@ int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *
 int transfer_accept(struct transfer *t, struct store *st, const struct transfer_hello *hello,
 		    struct transfer_want *want)
 {
+	const bool encrypted = !memcmp(hello->magic, ENCRYPTED_MAGIC, sizeof(hello->magic));
 	int rc;
 
-	if (memcmp(hello->magic, SNAPSHOT_MAGIC, sizeof(hello->magic)))
+	if (!encrypted && memcmp(hello->magic, SNAPSHOT_MAGIC, sizeof(hello->magic)))
 		return -EPROTO;
 	t->source = true;
 	t->key = (struct transfer_key){ .has_id = true, .id = be32toh(hello->key_id) };
+	t->key.encrypted = encrypted;
 	memcpy(t->key.nonces[0], hello->nonce, sizeof(hello->nonce));
 	rc = base_derive_key(st->nl, st->name, &t->key) ? :
 	     transfer_check(t, hello, sizeof(*hello));
@@ -222,10 +281,15 @@ int transfer_greet(struct transfer *t, struct store *st)
 	struct transfer_hello hello = { .group = htobe32(st->group.id) };
 	int rc;
 
-	memcpy(hello.magic, SNAPSHOT_MAGIC, sizeof(hello.magic));
 	randombytes_buf(hello.nonce, sizeof(hello.nonce));
 	memcpy(t->key.nonces[0], hello.nonce, sizeof(hello.nonce));
 	rc = base_derive_key(st->nl, st->name, &t->key);
+	if (rc == -EPROTONOSUPPORT) {
+		t->key.encrypted = true;
+		rc = base_derive_key(st->nl, st->name, &t->key);
+	}
+	memcpy(hello.magic, t->key.encrypted ? ENCRYPTED_MAGIC : SNAPSHOT_MAGIC,
+	       sizeof(hello.magic));
 	hello.key_id = htobe32(t->key.id);
 	return rc ? : transfer_put(t, &hello, sizeof(hello));
 }
@@ -379,7 +443,7 @@ static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first
 	for (i = first; i < first + count && !rc; i++) {
 		const size_t length = snapshot_block_length(s, i);
 
-		rc = transfer_read(t, bytes, length);
+		rc = (t->key.encrypted ? transfer_get : transfer_read)(t, bytes, length);
 		if (!rc && !snapshot_block_is_intact(s, i, bytes))
 			rc = -EBADMSG;
 		rc = rc ? : snapshot_write_block(s->fd, bytes, length, i);

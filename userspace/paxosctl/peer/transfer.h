@@ -20,6 +20,9 @@ struct transfer_hello {
 	uint8_t nonce[PAXOS_NONCES_LEN / 2];
 };
 
+/* A hello with this text begins an encrypted transfer. */
+#define ENCRYPTED_MAGIC	"paxosen1"
+
 /* A hello with this text only asks whether the host runs the group. It has no key and no tag. */
 #define PRESENCE_MAGIC	"paxosrun"
 
@@ -182,6 +185,7 @@ int transfer_read(struct transfer *t, void *bytes, size_t length);
 
 int transfer_accept(struct transfer *t, struct store *st, const struct transfer_hello *hello,
 		    struct transfer_want *want);
+int transfer_check_form(const struct transfer *t, struct store *st);
 int transfer_put_holdings(struct transfer *t, const struct holdings *h);
 int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s);
 int transfer_greet(struct transfer *t, struct store *st);

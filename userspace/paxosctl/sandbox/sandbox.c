@@ -21,6 +21,7 @@ static int sandbox_begin(struct ctl *ctl, int argc, char **argv)
 		{ "group", ARG_TEXT, &s.config.name, false, 1, PAXOS_NAME_MAX },
 		{ "log-size", ARG_BYTES, &s.config.log_size, false, 1, UINT64_MAX },
 		{ "trim", ARG_TRIM, &trim, false, 0, UINT64_MAX },
+		{ "encrypt", ARG_FLAG, &s.config.encrypt },
 		{ "unprivileged", ARG_FLAG, &s.unprivileged },
 	};
 	int words = 0;
@@ -216,7 +217,8 @@ static int sandbox_show(struct ctl *ctl, int argc, char **argv)
 static const struct command commands[] = {
 	{ "run", sandbox_begin,
 	  "[ run ] [ nodes N ] [ group GROUP ] [ log-size BYTES ]\n"
-	  "                [ trim POLICY ] [ unprivileged ] -- COMMAND [ ARGUMENT... ]" },
+	  "                [ trim POLICY ] [ encrypt ] [ unprivileged ]\n"
+	  "                -- COMMAND [ ARGUMENT... ]" },
 	{ "show", sandbox_show, "show" },
 	{ "cut", sandbox_cut, "cut NODE" },
 	{ "lag", sandbox_lag, "lag NODE" },

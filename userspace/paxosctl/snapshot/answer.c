@@ -105,7 +105,8 @@ static int answer_send(struct transfer *t, struct store *st, struct snapshot *s)
 {
 	const bool keeps = s->has_state && store_has_position(st);
 	const int lock = keeps ? store_keep_after(st, s->instance, true) : -1;
-	const int rc = transfer_put(t, s->index, s->index_length) ? : transfer_send_blocks(t, st, s);
+	const int rc = transfer_check_form(t, st) ? : transfer_put(t, s->index, s->index_length) ? :
+		       transfer_send_blocks(t, st, s);
 	char end;
 
 	snapshot_close(s);
