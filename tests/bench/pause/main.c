@@ -8,6 +8,7 @@
  *
  * The program commits a value, and then runs the commands of tc in /tmp/cut.LEADER at the leader.
  */
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -36,15 +37,33 @@ const uint8_t *value_bytes(uint64_t number)
 	return value;
 }
 
-/* Returns the time of the cut. */
+/*
+ * Returns the time of the cut, which falls at a random point between two heartbeats. tc starts
+ * before that, because its start and its end take milliseconds.
+ */
 static uint64_t silence(int leader)
 {
-	char command[64];
+	char text[256];
+	FILE *cut, *tc;
+	uint64_t began;
+	size_t length;
 
-	snprintf(command, sizeof(command), "exec tc -n n%d -batch /tmp/cut.%d", leader, leader);
-	if (system(command))
+	snprintf(text, sizeof(text), "exec tc -n n%d -batch -", leader);
+	tc = popen(text, "w");
+	snprintf(text, sizeof(text), "/tmp/cut.%d", leader);
+	cut = fopen(text, "r");
+	if (!tc || !cut)
 		die("cannot cut the leader off");
-	return clock_now();
+	length = fread(text, 1, sizeof(text), cut);
+	fclose(cut);
+	srandom((unsigned int)clock_now());
+	usleep(20000 + (useconds_t)(random() % 100000));
+	began = clock_now();
+	if (write(fileno(tc), text, length) != (ssize_t)length)
+		die("cannot cut the leader off");
+	/* tc has the same real-time priority, so it runs until it reads again. */
+	sched_yield();
+	return began;
 }
 
 static void append(struct paxosnl_log *log)
