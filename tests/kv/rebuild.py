@@ -73,8 +73,8 @@ class Gated(Group):
                           check=False).stdout for node in (1, 2, 3)]
         return [json.loads(text)[0]["instance"] if text else 0 for text in shown]
 
-    def health(self, node):
-        return self.ctl(node, "group", "health", "demo", check=False).stdout.decode()
+    def warnings(self, node):
+        return self.ctl(node, "group", "health", "demo", check=False).stderr.decode()
 
 
 @contextlib.contextmanager
@@ -109,7 +109,7 @@ def writes_win(file):
         group.write(3)
         group.release(file)
         group.await_store(3)
-        size = wait_for(lambda: re.search(r"has not lasted.*log-size (\d+)M", group.health(3)))
+        size = wait_for(lambda: re.search(r"has not lasted.*log-size (\d+)M", group.warnings(3)))
         assert 3 * LOG <= int(size[1]) << 20 <= 32 * LOG, size[0]
 
 

@@ -137,7 +137,7 @@ uint64_t topics_last(const struct topics *all, const char *topic)
 	return slot && slot->key ? slot->last : all->unlisted;
 }
 
-/* Is there a value that the application of @topic skips? Up to @known, only a certain one counts. */
+/* Does the application of @topic skip a value? Up to @known, only a certain one counts. */
 bool topics_have_other(const struct topics *all, const char *topic, uint64_t known)
 {
 	const uint64_t key = *topic ? topic_key(topic, SIZE_MAX) : 0;

@@ -2,7 +2,7 @@
 /*
  * Locks on the file "saving" show what an application with durable positions is doing, and end with
  * its process. flock() means a save or a load, byte 0 that it runs, and byte N that it saves the
- * state of instance N. A lock on byte N of the file "needed" means that a node waits for that state.
+ * state of instance N. A lock on byte N of "needed" means that a node waits for that state.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -177,14 +177,14 @@ uint64_t store_save_advances(const struct store *st)
 
 /*
  * Let the helper keep the entries after @instance. If they are @needed for the repair of a node,
- * writes may have to wait for that. Returns a descriptor for store_end_saving(), or a negative errno.
+ * writes may wait for that. Returns a descriptor for store_end_saving(), or a negative errno.
  */
 int store_keep_after(struct store *st, uint64_t instance, bool needed)
 {
 	return activity_lock(st, needed ? "needed" : "saving", MAX(instance, 1));
 }
 
-/* Get the instance of a state on its way, 0 = none. A repair comes before a save or a backup. P22 */
+/* Get the instance of a state on its way, 0 = none. A repair comes before a backup. P22 */
 uint64_t store_kept(const struct store *st, bool *needed)
 {
 	/* In this order, a state that goes from one stage to the next shows in one of them. */

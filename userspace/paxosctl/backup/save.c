@@ -228,7 +228,7 @@ static void save_keep(struct save *s, uint64_t instance)
 	store_end_saving(old);
 }
 
-/* Get a state from an application with durable positions, unless the snapshot or the log will do. */
+/* Let an application with durable positions save, unless the snapshot or the log will do. */
 static int save_demand(struct save *s)
 {
 	char application[PAXOSNL_NAME_MAX + 1];

@@ -299,7 +299,7 @@ static const struct command commands[] = {
 	  "       local: do not remove the old address from this host until the command ends." },
 	{ "enlarge", group_enlarge,
 	  "enlarge NAME log-size N\n"
-	  "       Like \"group set\", but only for a log of the default size, and if there is room." },
+	  "       Like \"group set\", but only for a log of the default size, if there is room." },
 	{ "init", group_init, "init NAME [ alone ] [ timeout MS ]" },
 	{ "health", group_health,
 	  "health [ NAME [ skip-alarms ] ]\n"

@@ -13,7 +13,7 @@
 #define PERIOD		60000
 #define PERIOD_MIN	10000
 
-/* Until the node has had one, a rebuild is taken to need this time, and one ms for so many bytes. */
+/* Until the node has had one, a rebuild is taken to need this time, and 1 ms for so many bytes. */
 #define REBUILD_MS	5000
 #define REBUILD_RATE	20000
 
