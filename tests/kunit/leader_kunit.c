@@ -530,10 +530,10 @@ static void silent_leader_is_dropped_after_the_timeout(struct kunit *test)
 	cluster_pass(c, 300);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->leader.ballot, ballot);
 	c->node[0]->down = true;
-	cluster_pass(c, 49);
+	cluster_pass(c, 50);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->leader.ballot, ballot);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, ballot);
-	/* Neither follower waits longer than the lower timeout. */
+	/* Neither follower waits for a random time. */
 	cluster_pass(c, 2);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->leader.ballot, 0);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->leader.ballot, 0);

@@ -147,7 +147,7 @@ static void failure_of_a_quiescent_leader_is_noticed_in_time(struct kunit *test)
 		u64 ballot;
 		struct cluster *c = new_quiescent_cluster(test, &ballot);
 		struct paxos_leader *l = &cluster_core(c, 2)->leader;
-		u64 patience = cluster_core(c, 2)->config.timeout_min;
+		u64 patience = paxos_core_patience(cluster_core(c, 2));
 
 		cluster_pass(c, after);
 		c->node[0]->down = true;

@@ -94,8 +94,8 @@ failovers() {
 }
 
 for voters in 3 5; do
-	failovers 'the next voter replaces a dead leader within 53 ms, with one ballot' dead_leader \
-		'rank == 1 && began == 1 && took <= 53'
+	failovers 'the next voter replaces a dead leader within 54 ms, with one ballot' dead_leader \
+		'rank == 1 && began == 1 && took <= 54'
 	failovers 'a successor without a candidate costs less than one more timeout' dead_candidate \
 		'rank > 1 && took <= 100'
 	[ $voters = 3 ] ||

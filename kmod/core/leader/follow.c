@@ -71,7 +71,7 @@ void paxos_follow_none(struct paxos_core *core, u8 successor, struct paxos_outbo
  */
 void paxos_follow_restart_timeout(struct paxos_core *core)
 {
-	core->leader.deadline = core->now + core->config.timeout_min;
+	core->leader.deadline = core->now + paxos_core_patience(core);
 }
 
 /**

@@ -291,7 +291,7 @@ void paxos_quiesce_extend_leader(struct paxos_core *core, const struct paxos_nod
 	if (!l->epoch_id || l->epoch_id != h->epoch_id || at <= l->heard_at)
 		return;
 	l->heard_at = at;
-	l->deadline = at + core->config.timeout_min;
+	l->deadline = at + paxos_core_patience(core);
 }
 
 /**

@@ -361,6 +361,12 @@ static inline u32 paxos_core_retry_ms(const struct paxos_core *core)
 	return max(1U, min_t(u32, core->config.timeout_min, PAXOS_RETRY_MS));
 }
 
+/* Time in ms that a leader may be silent. A heartbeat that is due just at the timeout counts. */
+static inline u32 paxos_core_patience(const struct paxos_core *core)
+{
+	return core->config.timeout_min + core->config.heartbeat / 8;
+}
+
 static inline struct paxos_peer *paxos_core_peer(struct paxos_core *core, u8 node)
 {
 	return &core->peer[node - 1];
