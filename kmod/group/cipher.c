@@ -18,6 +18,9 @@
 #define HEADER		sizeof(struct paxos_wire_header)
 #define IV_SIZE		12
 
+/* This module must load without further modules, and on a kernel that has no crypto API. */
+#define HAS_AEAD	IS_BUILTIN(CONFIG_CRYPTO_AEAD2)
+
 /* The alignment of a power of two keeps the crypto API from allocating at the end of a page. */
 #define WORK_SIZE	roundup_pow_of_two(PAXOS_WIRE_LONG)
 
@@ -166,6 +169,8 @@ int paxos_cipher_load(void)
 {
 	int err;
 
+	if (!HAS_AEAD)
+		return -ENOENT;
 	mutex_lock(&cipher_mutex);
 	err = loaded ? 0 : alloc_cpus();
 	if (err)
@@ -179,6 +184,7 @@ int paxos_cipher_load(void)
 
 void paxos_cipher_uninit(void)
 {
-	free_cpus();
+	if (HAS_AEAD)
+		free_cpus();
 	loaded = NULL;
 }
