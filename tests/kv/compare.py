@@ -5,10 +5,13 @@
 
 With "etcd", a second etcd takes the place of paxos-kv, which tests this program. Only ids, the
 term, sizes, remaining TTLs and the grouping of events may differ.
+
+An eighth as many requests follow with users and rights. STRICTER lists where these differ.
 """
 
 import collections
 import contextlib
+import functools
 import json
 import queue
 import random
@@ -18,8 +21,8 @@ import time
 from google.protobuf import json_format
 
 import ktap
-from draw import TTL, Draw
-from gateway import PATHS, PATIENCE, Gateway, Refused, encode
+from draw import QUICK, ROLES, TTL, USERS, Draw, within
+from gateway import AUTH_PATHS, PATHS, PATIENCE, Gateway, Refused, encode
 from rpc import Rpc, methods
 from servers import Etcd, Group
 
@@ -37,6 +40,25 @@ ERRORS = ["etcdserver: " + text for text in (
     "mvcc: required revision has been compacted", "mvcc: required revision is a future revision",
     "mvcc: database space exceeded", "requested lease not found", "lease already exists",
     "too large lease TTL", "request is too large")]
+LOGIN_WEIGHTS = {"Range": 60, "Put": 60, "DeleteRange": 25, "Txn": 110, "Compact": 6, "Watch": 20,
+                 "LeaseGrant": 12, "LeaseRevoke": 10, "LeaseKeepAlive": 15, "LeaseTimeToLive": 15,
+                 "LeaseLeases": 2, "AuthEnable": 12, "AuthDisable": 1, "AuthStatus": 5,
+                 "Authenticate": 4, "UserAdd": 4, "UserChangePassword": 4, "UserGet": 6,
+                 "UserList": 2, "UserDelete": 1, "UserGrantRole": 12, "UserRevokeRole": 6,
+                 "RoleAdd": 5, "RoleGet": 8, "RoleList": 2, "RoleDelete": 1,
+                 "RoleGrantPermission": 25, "RoleRevokePermission": 15}
+LOGIN_ERRORS = ["etcdserver: " + text for text in (
+    "authentication is not enabled", "authentication failed, invalid user ID or password",
+    "invalid auth token", "permission denied", "user name is empty", "user name already exists",
+    "user name not found", "role name is empty", "role name already exists", "role name not found",
+    "role is not granted to the user", "permission not given", "invalid auth management",
+    "permission is not granted to the role", "root user does not exist",
+    "root user does not have root role")]
+# etcd 3.5.16 checks no right for these, and U3 or U4 does. Nor does it for a change of the alarms.
+# It also takes an empty password, and ignores the hash in a UserAdd that has no password.
+STRICTER = NESTED, PREVIOUS, LEASE, RENEWAL, OPEN_WATCH, COMPACT = (
+    "a nested Txn", "prev_kv in a Txn", "a lease in a Txn", "the keys of a renewal",
+    "the open range of a watch", "Compact")
 WATCH_ENDS = ["mvcc: watcher range is empty",
               "mvcc: duplicate watch ID provided on the WatchStream", "compacted", "cancelled"]
 # The gateway also has these paths.
@@ -64,7 +86,7 @@ def scrub(item):
         return item
     item = {name: value if name in ("kvs", "prev_kvs", "events") else scrub(value)
             for name, value in item.items()}
-    for name in item.keys() & {"cluster_id", "member_id", "raft_term", "memberID"}:
+    for name in item.keys() & {"cluster_id", "member_id", "raft_term", "memberID", "token"}:
         item[name] = type(item[name])
     if "grantedTTL" in item and 0 <= int(item["grantedTTL"]) - int(item.get("TTL", 0)) < TTL / 2:
         item["TTL"] = type(item["TTL"])
@@ -112,6 +134,17 @@ def first_difference(a, b):
     if isinstance(a, list) and isinstance(b, list) and len(a) == len(b):
         return next(first_difference(x, y) for x, y in zip(a, b) if x != y)
     return f" {a} / {b}" if isinstance(a, str) and " " in a else ""
+
+
+def span_of(fields):
+    return {name: fields[name] for name in fields.keys() & {"key", "range_end"}}
+
+
+def compares(txn):
+    yield from txn["compare"]
+    for operation in txn["success"] + txn["failure"]:
+        if "request_txn" in operation:
+            yield from compares(operation["request_txn"])
 
 
 class Side:
@@ -235,6 +268,7 @@ class Comparison:
             self.draw.leases.add(fields["ID"])
         elif worked[0] and method == "LeaseRevoke":
             self.draw.leases.remove(fields["ID"])
+        return answers
 
     def create_watch(self, fields, mirror=False):
         answers = []
@@ -395,7 +429,7 @@ class Comparison:
                 ktap.note(f"{self.count['requests']} requests, {len(self.differences)} differences")
 
     def missing(self, way):
-        wanted = set(ERRORS) | (COMPARED - {"Watch"})
+        wanted = {*ERRORS, *LOGIN_ERRORS, *AUTH_PATHS} | (COMPARED - {"Watch"})
         for method in COMPARED:
             wanted |= set(options(methods()[method][1].DESCRIPTOR))
         # Each settle() asks for progress. No client can raise the alarm CORRUPT and go on.
@@ -405,12 +439,164 @@ class Comparison:
         return sorted((wanted | set(WATCH_ENDS if way == "gRPC" else ())) - self.seen[way])
 
 
+class Logins:
+    """Goes on with a comparison. A login is a token for each side, or None."""
+
+    def __init__(self, comparison, is_strict):
+        self.both, self.draw, self.is_strict = comparison, comparison.draw, is_strict
+        self.etcd, self.other = comparison.sides
+        self.inspector = Rpc(self.etcd.gateway.url.geturl())
+        self.enabled, self.logins, self.ended = False, {}, [("bad.1", "bad.1")]
+        self.issued, self.stricter = collections.Counter(), collections.Counter()
+
+    def use(self, login):
+        for side, token in zip(self.both.sides, login or (None, None)):
+            side.rpc.token = side.gateway.token = token
+
+    def login(self, name):
+        if self.enabled and name not in self.logins:
+            self.use(None)
+            self.request("Authenticate", {"name": name, "password": "secret"})
+        return self.logins.get(name)
+
+    def request(self, method, fields, way=None):
+        answers = self.both.request(method, fields, way)
+        name = fields.get("name")
+        if any("message" in answer for answer in answers):
+            return
+        if method == "Authenticate":
+            self.logins[name] = [answer["token"] for answer in answers]
+            self.issued[name] += 1
+        elif method in ("UserDelete", "UserChangePassword") and self.issued[name]:
+            # etcd ends only one of a user's tokens.
+            self.issued[name] -= 1
+            login = self.logins.pop(name, None)
+            self.ended += [login] if login and not self.issued[name] else []
+        elif method == "AuthDisable":
+            self.ended += self.logins.values()
+            self.enabled, self.logins, self.issued = False, {}, collections.Counter()
+        self.enabled |= method == "AuthEnable"
+
+    def lease_puts(self, number):
+        answer = self.inspector.call("LeaseTimeToLive", ID=number, keys=True)
+        return [{"request_put": {"key": key}} for key in answer.get("keys", [])]
+
+    def unchecked(self, method, fields):
+        """Yield what etcd does not check, as operations for which it checks the same rights."""
+        if method == "Txn":
+            for operation in fields["success"] + fields["failure"]:
+                inner = operation.get("request_txn")
+                for kind in ("range", "put", "delete_range") if inner else ():
+                    yield from ((NESTED, {f"request_{kind}": item})
+                                for item in within(inner, f"request_{kind}"))
+                for compare in compares(inner) if inner else ():
+                    yield NESTED, {"request_range": span_of(compare)}
+            for put in within(fields, "request_put"):
+                if put.get("prev_kv"):
+                    yield PREVIOUS, {"request_range": span_of(put)}
+                yield from ((LEASE, item) for item in self.lease_puts(put.get("lease", 0)))
+        elif method == "LeaseKeepAlive":
+            yield from ((RENEWAL, item) for item in self.lease_puts(fields["ID"]))
+        elif method == "Watch" and fields.get("range_end") == b"\0":
+            yield OPEN_WATCH, {"request_range": {"key": fields["key"] or b"\0", "range_end": b"\0"}}
+        elif method == "Compact" and not self.etcd.rpc.token:
+            yield COMPACT, {"request_range": {"key": b"a"}}
+
+    def refusal(self, method, fields):
+        """Ask etcd for these rights, in a branch that is not taken."""
+        for kind, operation in self.unchecked(method, fields):
+            try:
+                self.etcd.rpc.call("Txn", failure=[operation])
+            except Refused as error:
+                if error.text in LOGIN_ERRORS:
+                    return kind, error.text
+        return None, None
+
+    def answer_of(self, side, method, fields):
+        stream = side.rpc.listen(method, **{"create_request": fields} if method == "Watch" else
+                                 fields)
+        try:
+            return scrub(stream.next())
+        except Refused as error:
+            return {"message": error.text}
+        finally:
+            stream.close()
+
+    def step(self, method):
+        draw, fields = self.draw, getattr(self.draw, method)()
+        root = self.login("root")
+        self.inspector.token = root and root[0]
+        manages = method in AUTH_PATHS and draw.chance(70)
+        self.use(root if manages or draw.chance(8) else None if draw.chance(6) else
+                 draw.pick(*self.ended[-3:]) if draw.chance(6) else
+                 self.login(draw.pick(*USERS[1:])))
+        kind, text = self.refusal(method, fields) if self.enabled and self.is_strict else (None,) * 2
+        if kind:
+            answer = self.answer_of(self.other, method, fields)
+            if text in answer.get("message", answer.get("cancel_reason", "")):
+                self.stricter[kind] += 1
+            else:
+                # An invalid request is refused before its rights count.
+                self.both.same(kind, fields, {"message": self.answer_of(
+                    self.etcd, method, fields).get("message", text)}, answer)
+        elif method == "Watch":
+            self.both.same("Watch with a login", fields, *(
+                self.answer_of(side, method, fields) for side in self.both.sides))
+        else:
+            self.request(method, fields, "JSON" if method == "LeaseKeepAlive" else None)
+
+    def each_method(self, way):
+        """Each request comes twice, and most fail the second time. Logins are on in the end."""
+        root, ann, span = {"name": "root"}, {"name": "ann"}, {"key": b"a", "range_end": b"c"}
+        password = {"password": "secret"}
+        for method, fields in (
+                ("AuthDisable", {}), ("UserDelete", root), ("UserDelete", ann), ("AuthEnable", {}),
+                ("Authenticate", root), ("UserAdd", root | password), ("AuthEnable", {}),
+                ("UserChangePassword", root | {"hashedPassword": QUICK}), ("RoleAdd", {}),
+                ("UserGrantRole", {"user": "root", "role": "root"}), ("AuthEnable", {}),
+                ("UserDelete", root), ("UserAdd", {}), ("RoleAdd", ann),
+                ("UserAdd", ann | {"options": {"no_password": True}}), ("Authenticate", ann),
+                ("Authenticate", {}), ("RoleGrantPermission", ann),
+                ("RoleGrantPermission", ann | {"perm": span}), ("RoleGet", {"role": "ann"}),
+                ("UserGrantRole", {"user": "ann", "role": "ann"}), ("UserGet", ann),
+                ("RoleRevokePermission", span | {"role": "ann"}), ("UserList", {}),
+                ("UserRevokeRole", ann | {"role": "ann"}), ("RoleList", {}), ("AuthStatus", {}),
+                ("RoleDelete", {"role": "ann"}), ("UserDelete", ann), ("UserAdd", ann | password),
+                ("UserChangePassword", ann | {"hashedPassword": QUICK}),
+                ("Authenticate", ann | password)):
+            for _ in range(2):
+                self.use(self.login("root"))
+                self.request(method, fields, way)
+        for login in self.login("ann"), self.ended[0]:
+            self.use(login)
+            self.request("UserList", {}, way)
+
+    def run(self, requests):
+        for side in self.both.sides:
+            side.stream.close()
+        for way in self.both.seen:
+            self.each_method(way)
+        self.use(self.login("root"))
+        self.request("UserAdd", {"name": USERS[2], "password": "secret"})
+        for role, user in zip(ROLES[1:], USERS[1:] * 2):
+            self.request("RoleAdd", {"name": role})
+            self.request("UserGrantRole", {"user": user, "role": role})
+        for method in self.draw.random.choices(list(LOGIN_WEIGHTS), list(LOGIN_WEIGHTS.values()),
+                                               k=requests):
+            self.step(method)
+        self.use(self.login("root"))
+        self.request("Range", {"key": b"\0", "range_end": b"\0"})
+
+
 def main(requests, seed, other="paxos-kv"):
-    with Etcd() as etcd, Etcd() if other == "etcd" else Group(1, log_size=None) as kv:
+    start = functools.partial(Etcd, None, "--bcrypt-cost=4", "--auth-token-ttl=86400")
+    with start() as etcd, start() if other == "etcd" else Group(1, log_size=None) as kv:
         comparison = Comparison([etcd.url, (kv if other == "etcd" else kv[1]).url], int(seed))
+        logins = Logins(comparison, other != "etcd")
         with ktap.case(f"{requests} requests of seed {seed} get the answers of etcd from {other}"):
             try:
                 comparison.run(int(requests))
+                logins.run(int(requests) // 8)
             except Diverged:
                 pass
             finally:
@@ -419,6 +605,7 @@ def main(requests, seed, other="paxos-kv"):
             assert not comparison.differences
     count = comparison.count
     ktap.note(", ".join(f"{number} {name}" for name, number in sorted(count.items())))
+    ktap.note(f"refused only here: {dict(logins.stricter)}")
     with ktap.case("at least half of them succeed, and watches get events"):
         assert 2 * count["successes"] >= count["requests"] >= int(requests)
         assert min(count["events over gRPC"], count["events over JSON"]) >= int(requests) / 10

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Random requests, valid and invalid, for compare.py."""
 
+import base64
 import bisect
 
 # LMDB's keys have at most 511 bytes, so some keys differ only after that length.
@@ -12,6 +13,9 @@ VALUES = [b"", b"1", b"2", b"10", b"\0", b"\xff\xfe", b"value"]
 LEASES = [1, 2, 3, 4, -5, 2**63 - 1]
 TTL = 86400         # no lease expires during a run
 STABLE = 12         # etcd's sort keeps the order of equal items only in a list up to this length
+USERS, ROLES = ["root", "ann", "böb"], ["root", "a", "b", "c"]
+# A hash of "secret" with the lowest cost.
+QUICK = base64.b64encode(b"$2b$04$2cs/5B5uYxfS6nkhFJ6uwu6o2OEjznRUr2GfdaafWvUpYaU4pJoaW").decode()
 
 
 def within(txn, kind):
@@ -28,6 +32,7 @@ class Draw:
     def __init__(self, random):
         self.random = random
         self.revision, self.compacted, self.leases = 1, 0, set()
+        self.ends = {}
 
     def chance(self, percent):
         return self.random.random() * 100 < percent
@@ -151,3 +156,55 @@ class Draw:
             fields["start_revision"] += 1
         return fields | self.some(20, filters=self.pick([0], [1], [0, 1]), fragment=True,
                                   progress_notify=True, watch_id=self.pick(1, 2, 7, 2**40))
+
+    def user(self):
+        return self.pick(*USERS, *USERS[1:]) if self.chance(95) else self.pick("", "nobody")
+
+    def role(self):
+        return self.pick(*ROLES[1:]) if self.chance(88) else self.pick("root", "root", "", "none")
+
+    def right(self):
+        """etcd adds a right twice if another one with the same key comes before it."""
+        span = self.span(85) | self.some(25, range_end=b"\0")
+        return self.ends.setdefault(span["key"], span)
+
+    AuthEnable = AuthDisable = AuthStatus = UserList = RoleList = LeaseLeases
+
+    def Authenticate(self):
+        return {"name": self.user(), "password": self.pick("secret", "secret", "wrong")}
+
+    def UserAdd(self):
+        fields = {"name": self.user(), "password": "secret"} | self.some(20, hashedPassword=QUICK)
+        return fields | self.some(40, options={
+            "no_password": fields["name"] != "root" and self.chance(40)})
+
+    def UserChangePassword(self):
+        return {"name": self.user()} | self.pick({"password": "secret"},
+                                                 *[{"hashedPassword": QUICK}] * 4)
+
+    def UserGet(self):
+        """etcd takes a client without a login for the user with the empty name."""
+        return {"name": self.user() or "nobody"}
+
+    UserDelete = UserGet
+
+    def UserGrantRole(self):
+        return {"user": self.user(), "role": self.role()}
+
+    def UserRevokeRole(self):
+        return {"name": self.user(), "role": "root" if self.chance(30) else self.role()}
+
+    def RoleAdd(self):
+        return {"name": self.role()}
+
+    def RoleGet(self):
+        return {"role": self.role()}
+
+    RoleDelete = RoleGet
+
+    def RoleGrantPermission(self):
+        return self.RoleAdd() | self.some(97, perm=self.right() | {
+            "permType": self.pick(0, 1, 2, 2)})
+
+    def RoleRevokePermission(self):
+        return self.RoleGet() | self.pick(self.span(50), *self.ends.values())

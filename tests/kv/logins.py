@@ -13,6 +13,7 @@ import time
 import grpc
 
 import ktap
+from draw import QUICK
 from gateway import PATHS, PATIENCE, Gateway, Refused
 from ktap import wait_for
 from rpc import Rpc, methods, refusal
@@ -25,8 +26,7 @@ DENIED = 7, "etcdserver: permission denied"
 NO_NAME = 3, "etcdserver: user name is empty"
 BAD_TOKEN = 16, "etcdserver: invalid auth token"
 BAD_LOGIN = 3, "etcdserver: authentication failed, invalid user ID or password"
-# Hashes of "secret", with the lowest and the highest cost.
-QUICK = base64.b64encode(b"$2b$04$2cs/5B5uYxfS6nkhFJ6uwu6o2OEjznRUr2GfdaafWvUpYaU4pJoaW")
+# Like QUICK, with the highest cost.
 SLOW = base64.b64encode(b"$2b$14$id5zRbOjZwwx.IioexMohulTL.KlIQ0H08rT/XtDN2CUHDwqbrPQi")
 
 
