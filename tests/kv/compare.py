@@ -504,7 +504,7 @@ class Logins:
 
     def refusal(self, method, fields):
         """Ask etcd for these rights, in a branch that is not taken."""
-        for kind, operation in self.unchecked(method, fields):
+        for kind, operation in self.unchecked(method, fields) if self.is_strict else ():
             try:
                 self.etcd.rpc.call("Txn", failure=[operation])
             except Refused as error:
@@ -530,7 +530,7 @@ class Logins:
         self.use(root if manages or draw.chance(8) else None if draw.chance(6) else
                  draw.pick(*self.ended[-3:]) if draw.chance(6) else
                  self.login(draw.pick(*USERS[1:])))
-        kind, text = self.refusal(method, fields) if self.enabled and self.is_strict else (None,) * 2
+        kind, text = self.refusal(method, fields)
         if kind:
             answer = self.answer_of(self.other, method, fields)
             if text in answer.get("message", answer.get("cancel_reason", "")):

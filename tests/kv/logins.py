@@ -414,7 +414,7 @@ def u7_burst_of_logins_stops_no_renewal():
         for _ in range(50):
             renewals.send(ID=1)
             assert renewals.next()["TTL"] == 600
-        assert sum(not each.done() for each in logins) > 230
+        assert sum(each.done() and each.code() == grpc.StatusCode.OK for each in logins) < 20
         assert server.refusals().keys() == {"logins"}
         crowd.close()
         wait_for(lambda: not outcome(token, server, "app"))

@@ -825,6 +825,81 @@ static void keys_only_and_quiet_watches_read_no_values(void)
 	check(b.measured && b.next.revision == 501 && b.end.revision == 502);
 }
 
+#define SECRET		"secret:'0123456789abcdef0123456789abcdef'"
+#define AS_SERVER	"caller:{is_server:true}"
+#define PUT_AS(caller)	"{put:{key:'a'},caller:{" caller "}}"
+
+/* Returns a store with logins on, whose user u has the role r. */
+static struct replica *begin_with_logins(void)
+{
+	struct replica *r = begin();
+
+	replica_raise(r);
+	check(!apply(r, "{logins:{action:USER_ADD,user:root}}"));
+	check(!apply(r, "{logins:{action:USER_GRANT,user:root,role:root}}"));
+	check(!apply(r, "{logins:{action:ROLE_ADD,role:r}}"));
+	check(!apply(r, "{logins:{action:USER_ADD,user:u}}"));
+	check(!apply(r, "{logins:{action:USER_GRANT,user:u,role:r}}"));
+	check(!apply(r, "{logins:{action:ENABLE," SECRET "}}"));
+	return r;
+}
+
+static void u1_apply_checks_the_caller(void)
+{
+	struct replica *r = begin_with_logins();
+
+	replica_reload(r);
+	check(apply(r, PUT("a", "1")) == ERR_USER_EMPTY);
+	check(apply(r, PUT_AS("name:u")) == ERR_DENIED);
+	check(apply(r, "{logins:{action:DISABLE},caller:{name:u}}") == ERR_DENIED);
+	check(apply(r, "{settings:{history:1},caller:{name:u}}") == ERR_DENIED);
+	check(apply(r, "{import:{id:1,revision:9},caller:{name:u}}") == ERR_DENIED);
+	check(apply(r, "{alarm:{action:ACTIVATE,alarm:NOSPACE}}") == ERR_USER_EMPTY);
+	check(!apply(r, "{logins:{action:ROLE_GRANT,role:r,right:{permType:WRITE,key:'a'}},"
+		     AS_SERVER "}"));
+	check(!apply(r, PUT_AS("name:u")) && is(changes(r), "2:a= "));
+}
+
+static void u6_a_restored_store_takes_no_earlier_token(void)
+{
+	struct replica *r = begin_with_logins();
+	const uint64_t stamp = r->store->logins.since, cluster = r->store->state.cluster;
+
+	check(!apply(r, PUT_AS("name:root,stamp:%" PRIu64 ",cluster:%" PRIu64), stamp, cluster));
+	r->last.recovery = 900;
+	r->last.instance = 950;
+	check(apply(r, PUT_AS("name:root,stamp:%" PRIu64 ",cluster:%" PRIu64), stamp, cluster) ==
+	      ERR_TOKEN);
+}
+
+static void e3_format_1_knows_no_account_in_an_import(void)
+{
+	struct replica *r = begin();
+
+	check(!apply(r, "{import:{id:1,revision:5}}"));
+	check(!apply(r, "{import:{step:ADD,id:1,roles:[{name:r}]}}"));
+	check(!apply(r, "{import:{step:END,id:1,logins:true}}"));
+	check(r->store->state.revision == 5 && !r->store->logins.roles.count);
+}
+
+static void e16_accounts_are_bounded(void)
+{
+	struct replica *r = begin_with_logins();
+	enum error error = ERR_NONE;
+	int role, key = 0;
+
+	for (role = 0; role < 30 && (!role || key > 1); role++) {
+		error = apply(r, "{logins:{action:ROLE_ADD,role:r%d}," AS_SERVER "}", role);
+		for (key = 0; !error; key++)
+			error = apply(r, "{logins:{action:ROLE_GRANT,role:r%d,right:{key:'%d%s'}},"
+				      AS_SERVER "}", role, key, filler(250000));
+		check(error == ERR_MANY_ACCOUNTS && key <= 5);
+	}
+	check(role == 18);
+	replica_reload(r);
+	check(r->store->logins.roles.count == 19 && r->store->logins.cost <= 16 * MIB);
+}
+
 int main(void)
 {
 	run(e1_only_a_change_takes_a_revision);
@@ -862,6 +937,10 @@ int main(void)
 	run(e16_a_hold_keeps_no_more_than_the_quota);
 	run(pages_cost_little_more_than_one_list);
 	run(keys_only_and_quiet_watches_read_no_values);
+	run(u1_apply_checks_the_caller);
+	run(u6_a_restored_store_takes_no_earlier_token);
+	run(e3_format_1_knows_no_account_in_an_import);
+	run(e16_accounts_are_bounded);
 	replicas_close();
 	return finish();
 }
