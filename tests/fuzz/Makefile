@@ -66,7 +66,7 @@ $(O)/socket: LDLIBS += $(call wrap,module_is_loaded paxosnl_open paxosnl_group_g
 	paxosnl_entry_dump base_get base_put access_send)
 
 $(O)/kv $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o $(llhttp_flags)
-$(O)/kv: LDLIBS += $(call wrap,clock_now random_id) \
+$(O)/kv: LDLIBS += $(call wrap,clock_now random_id password_hash) \
 	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls libxcrypt zlib $(llhttp_package))
 
 $(O)/kv.o/made: $(KV)/api.proto $(KV)/log.proto

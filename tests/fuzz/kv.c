@@ -54,7 +54,28 @@ static const struct path service_paths[] = {
 	{ "/etcdserverpb.Maintenance/Defragment", "maintenance/defragment" },
 };
 
+static const struct path auth_paths[] = {
+	{ "/etcdserverpb.Auth/AuthEnable", "auth/enable" },
+	{ "/etcdserverpb.Auth/AuthDisable", "auth/disable" },
+	{ "/etcdserverpb.Auth/AuthStatus", "auth/status" },
+	{ "/etcdserverpb.Auth/Authenticate", "auth/authenticate" },
+	{ "/etcdserverpb.Auth/UserAdd", "auth/user/add" },
+	{ "/etcdserverpb.Auth/UserGet", "auth/user/get" },
+	{ "/etcdserverpb.Auth/UserList", "auth/user/list" },
+	{ "/etcdserverpb.Auth/UserDelete", "auth/user/delete" },
+	{ "/etcdserverpb.Auth/UserChangePassword", "auth/user/changepw" },
+	{ "/etcdserverpb.Auth/UserGrantRole", "auth/user/grant" },
+	{ "/etcdserverpb.Auth/UserRevokeRole", "auth/user/revoke" },
+	{ "/etcdserverpb.Auth/RoleAdd", "auth/role/add" },
+	{ "/etcdserverpb.Auth/RoleGet", "auth/role/get" },
+	{ "/etcdserverpb.Auth/RoleList", "auth/role/list" },
+	{ "/etcdserverpb.Auth/RoleDelete", "auth/role/delete" },
+	{ "/etcdserverpb.Auth/RoleGrantPermission", "auth/role/grant" },
+	{ "/etcdserverpb.Auth/RoleRevokePermission", "auth/role/revoke" },
+};
+
 static int clients[CLIENTS];
+static char token[127];		/* of all calls; empty = none */
 static uint32_t next_stream, open_stream;
 static uint64_t now, last_id;
 
@@ -66,6 +87,14 @@ uint64_t __wrap_clock_now(void)
 uint64_t __wrap_random_id(void)
 {
 	return ++last_id;
+}
+
+/* bcrypt would take all the time. */
+bool __wrap_password_hash(const char *password, const char *like, char hash[HASH_SIZE])
+{
+	(void)like;
+	snprintf(hash, HASH_SIZE, "$2b$04$%053zu", strlen(password));
+	return true;
 }
 
 static void turn(void)
@@ -134,6 +163,8 @@ static void call_grpc(const char *path, struct bytes message, bool stays_open)
 	/* HPACK: POST, http, and then the path, the authority and the type as literals. */
 	buffer_print(&head, "\x83\x86\x04%c%s\x01\x01-\x0f\x10\x10%s", (int)strlen(path), path,
 		     "application/grpc");
+	if (*token)
+		buffer_print(&head, "%c\x05token%c%s", 0, (int)strlen(token), token);
 	send_frame(1, 4, next_stream, buffer_bytes(&head));
 	send_message(next_stream, message, !stays_open);
 	open_stream = stays_open ? next_stream : open_stream;
@@ -143,8 +174,8 @@ static void call_grpc(const char *path, struct bytes message, bool stays_open)
 
 static void call_json(const char *path, struct bytes body)
 {
-	char *head = text_of("POST /v3/%s HTTP/1.1\r\nContent-Length: %zu\r\n\r\n", path,
-			     body.length);
+	char *head = text_of("POST /v3/%s HTTP/1.1\r\nContent-Length: %zu\r\nToken: %s\r\n\r\n",
+			     path, body.length, token);
 
 	say_to(H1, head, strlen(head));
 	say_to(H1, body.data, body.length);
@@ -165,9 +196,26 @@ static void put_long(struct bytes key, uint8_t size)
 
 static const struct path *path_of(uint8_t argument)
 {
+	if (argument / 32 == 6)
+		return &auth_paths[argument % 32 % ARRAY_SIZE(auth_paths)];
 	if (argument / 32 == 7)
 		return &service_paths[argument % 16 % ARRAY_SIZE(service_paths)];
 	return &paths[argument % ARRAY_SIZE(paths)];
+}
+
+/* Later calls have a token of this user, or else these bytes as their token. */
+static void log_in(struct bytes name)
+{
+	const struct account *user;
+	char *made;
+
+	snprintf(token, sizeof(token), "%.*s", (int)MIN(name.length, 50), name.data);
+	user = account_find(&server.store->logins.users, token);
+	if (!user)
+		return;
+	made = token_make(user->record);
+	snprintf(token, sizeof(token), "%s", made);
+	free(made);
 }
 
 static void act(enum action action, uint8_t argument, struct bytes b)
@@ -186,6 +234,8 @@ static void act(enum action action, uint8_t argument, struct bytes b)
 	case VALUE:
 		return log_append(b);
 	case WAIT:
+		if (argument >= 192)
+			return log_in(b);
 		now += argument % 64 * TICK;
 		return;
 	case FAULT:
@@ -236,9 +286,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	scratch_begin();
 	options.version = "3.5.24";
+	options.token_ttl = 3600;
 	options.data = getenv("PAXOS_STATE_DIR");
 	now += 100 * SECOND;
 	last_id = 0;
+	*token = '\0';
 	next_stream = 1;
 	open_stream = 1;
 	log_reset();
