@@ -140,6 +140,14 @@ def span_of(fields):
     return {name: fields[name] for name in fields.keys() & {"key", "range_end"}}
 
 
+def forwards(item):
+    """Whether etcd allows a range that ends before its key depends on the shape of a tree."""
+    if not isinstance(item, dict):
+        return [forwards(value) for value in item] if isinstance(item, list) else item
+    return {name: forwards(value) for name, value in item.items()
+            if name != "range_end" or not b"\0" < value < item["key"]}
+
+
 def compares(txn):
     yield from txn["compare"]
     for operation in txn["success"] + txn["failure"]:
@@ -524,6 +532,7 @@ class Logins:
 
     def step(self, method):
         draw, fields = self.draw, getattr(self.draw, method)()
+        fields = fields if method in AUTH_PATHS else forwards(fields)
         root = self.login("root")
         self.inspector.token = root and root[0]
         manages = method in AUTH_PATHS and draw.chance(70)

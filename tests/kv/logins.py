@@ -3,7 +3,12 @@
 
 import base64
 import concurrent.futures
+import contextlib
+import os
 import pathlib
+import pty
+import re
+import select
 import shutil
 import ssl
 import subprocess
@@ -507,6 +512,36 @@ def commands_take_a_login():
         assert "history 7" in run_tool(server, "--show", *as_root)
 
 
+def at_terminal(words, env):
+    """Type "secret" at each prompt. Returns what the command prints."""
+    ours, its = pty.openpty()
+    said, line = b"", ["setsid", "--ctty", "--wait", *words]
+    with subprocess.Popen(line, stdin=its, stdout=its, stderr=its, env=env) as command:
+        os.close(its)
+        with contextlib.suppress(OSError), open(ours, "r+b", buffering=0) as terminal:
+            while select.select([terminal], [], [], PATIENCE)[0]:
+                said += terminal.read(4096)
+                if re.search(rb"(assword|Again)[^\n]*: $", said):
+                    terminal.write(b"secret\n")
+    assert command.returncode == 0, said
+    return said.decode()
+
+
+def commands_of_the_guide_work():
+    guide = pathlib.Path(__file__).parents[2] / "Documentation/admin/guide.rst"
+    section = guide.read_text().split("Require a login\n---")[1].split("\n---")[0]
+    with Group(2) as group:
+        said = []
+        for host, line in re.findall(r"^    ([ab])# (.*)", section, re.M):
+            server, (program, *words) = group[1 + (host == "b")], line.split()
+            said.append(at_terminal(etcdctl_line(server.url, *words) if program == "etcdctl" else
+                                    line.split(), group.env(server.node)))
+        assert said[-2].endswith("OK\r\n") and "Again" in said[-1], said
+        assert NO_NAME[1] in output(etcdctl_line(group[2].url, "get", "greeting"), 1)
+        shown = at_terminal(group[1].tool_line("--show", "--user", "root"), group.env(1))
+        assert "quota" in shown and "secret" not in shown + said[-1]
+
+
 def accounts(root):
     return [(name, root.call(f"{kind}Get", **{field: name}).get(content))
             for kind, field, content in (("User", "name", "roles"), ("Role", "role", "perm"))
@@ -553,5 +588,5 @@ def import_of_a_file_keeps_passwords_and_no_token():
 
 ktap.run([function for name, function in list(globals().items())
           if name[0] == "u" and name[1].isdigit()] +
-         [certificate_names_its_user, commands_take_a_login, import_copies_the_accounts_of_etcd,
-          import_of_a_file_keeps_passwords_and_no_token])
+         [certificate_names_its_user, commands_take_a_login, commands_of_the_guide_work,
+          import_copies_the_accounts_of_etcd, import_of_a_file_keeps_passwords_and_no_token])
