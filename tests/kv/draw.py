@@ -158,7 +158,7 @@ class Draw:
                                   progress_notify=True, watch_id=self.pick(1, 2, 7, 2**40))
 
     def user(self):
-        return self.pick(*USERS, *USERS[1:]) if self.chance(95) else self.pick("", "nobody")
+        return self.pick(*USERS, *USERS[1:]) if self.chance(95) else self.pick("", "eve")
 
     def role(self):
         return self.pick(*ROLES[1:]) if self.chance(88) else self.pick("root", "root", "", "none")
@@ -184,7 +184,7 @@ class Draw:
 
     def UserGet(self):
         """etcd takes a client without a login for the user with the empty name."""
-        return {"name": self.user() or "nobody"}
+        return {"name": self.user() or "eve"}
 
     UserDelete = UserGet
 

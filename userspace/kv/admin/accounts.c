@@ -94,9 +94,9 @@ static void copy_user(struct import *i, char *name)
 /* AuthStatus is missing before etcd 3.5. */
 static bool has_logins(struct client *c)
 {
-	const Kv__Login nobody = KV__LOGIN__INIT;
+	const Kv__Login no_name = KV__LOGIN__INIT;
 
-	if (client_try(c, AUTH "Authenticate", &nobody, &kv__login_response__descriptor) ||
+	if (client_try(c, AUTH "Authenticate", &no_name, &kv__login_response__descriptor) ||
 	    client_got(c, ERR_LOGIN))
 		return true;
 	if (!client_got(c, ERR_LOGINS_OFF))

@@ -20,7 +20,7 @@ enum verb { VERB_OTHER, VERB_GET, VERB_HEAD, VERB_POST };
 /* Why call_room() has returned 0: the call has too much output, or other calls have. */
 enum want { WANTS_NOTHING, WANTS_READER, WANTS_SHARE };
 
-/* What a call shows of its client. server/caller.c fills the last three. */
+/* The client's token and name. server/caller.c fills the last three. */
 struct identity {
 	char *token;		/* NULL = it has none */
 	char *name;		/* from a valid token, or else from the certificate */

@@ -270,7 +270,7 @@ static char *common_name(gnutls_x509_crt_t cert)
 		free(last);
 		if (rc < 0)
 			return NULL;
-		last = size && strnlen(name, size) == size ? text_of("%.*s", (int)size, name) : NULL;
+		last = size && !memchr(name, 0, size) ? text_of("%.*s", (int)size, name) : NULL;
 	}
 }
 

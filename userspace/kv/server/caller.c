@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Who makes a call: the user of its token, or else the name in its certificate. A token is signed
+ * The user of a call is that of its token, or else the name in its certificate. A token is signed
  * with a secret of the store, so it works at each server. Its time is checked once for a call, and
  * its stamp with each right (U6).
  */
@@ -13,7 +13,8 @@
 #define BASE64	sodium_base64_VARIANT_URLSAFE_NO_PADDING
 
 /* The offsets in a token. */
-enum { SIGNATURE, CLUSTER = 16, STAMP = 24, EXPIRY = 32, NAME = 40, TOKEN_MAX = NAME + NAME_LONGEST };
+enum { SIGNATURE, CLUSTER = 16, STAMP = 24, EXPIRY = 32, NAME = 40 };
+#define TOKEN_MAX	(NAME + NAME_LONGEST)
 
 static void sign(const uint8_t *token, size_t length, uint8_t *signature)
 {

@@ -449,7 +449,8 @@ enum error accounts_import(struct store *s, const Kv__Import *step)
 
 	for (i = 0; !error && i < step->n_roles; i++) {
 		a = step->roles[i];
-		error = a->n_roles || *a->hash ? ERR_BAD_IMPORT : check_name(a->name, ERR_ROLE_EMPTY);
+		error = a->n_roles || *a->hash ? ERR_BAD_IMPORT :
+			check_name(a->name, ERR_ROLE_EMPTY);
 		if (!error && !account_find(&s->logins.roles, a->name))
 			error = account_add(s, LABEL_ROLE, *a);
 	}

@@ -37,7 +37,7 @@ struct logins {
 	size_t cost;		/* of all accounts */
 };
 
-/* The one who makes a request while logins are on. */
+/* The sender of a request while logins are on. */
 struct actor {
 	const struct store *store;
 	const Kv__Account *user;
@@ -55,7 +55,7 @@ bool logins_restore(struct store *s, struct bytes encoded);
 struct account *account_find(const struct tree *accounts, const char *name);
 bool account_has_role(const Kv__Account *user, const char *role);
 enum error check_login_change(const Kv__LoginChange *c);
-/* What a store without any account answers. ERR_NONE = the change adds one, or changes nothing. */
+/* The answer of a store without accounts. ERR_NONE = the change adds one, or changes nothing. */
 enum error login_change_in_vain(const Kv__LoginChange *c);
 enum error login_change_apply(struct store *s, const Kv__LoginChange *c);
 enum error logins_enable(struct store *s, struct bytes secret);

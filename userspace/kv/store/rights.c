@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What a request needs: a right on each key that it can show or change (U4). */
+/* A request needs a right on each key that it can show or change (U4). */
 #include <stdlib.h>
 
 #include "store.h"
