@@ -508,6 +508,8 @@ void writer_step(struct writer *w)
 		continue;
 	if (w->look)
 		writer_look(w);
+	/* A result can make another value due, but the last one cannot. */
+	w->due = w->due && w->count;
 	if (w->error == -ENODEV && was_open && !writer_in_doubt(w)) {
 		/*
 		 * The channel belongs to a group that was stopped. The group may have been started
