@@ -30,7 +30,10 @@ def save_snapshot(url):
 
 def rebuild(size):
     """Return the CPU time of the three servers and the heap of the new one, for each byte."""
-    with Group(log_size="64M") as group:
+    group = Group(log_size="128M")
+    # An unprivileged program may save only 1 GiB in a sandbox, which has no "service allow".
+    group.line.remove("unprivileged")
+    with group:
         group[1].tool("--set", "quota=2G")
         count = fill(group[1], size)
         with Writers(group[1].rpc, group[2].rpc):
