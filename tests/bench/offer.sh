@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034	# latency.sh and kv.sh read the variables
 #
 # offer-*: an open-loop client at the leader, on the links of latency.sh and on disks with a write
 # cache. Requests are due at random times, so a stall delays each request that falls into it. A run
@@ -46,7 +46,6 @@ offer_puts() {
 		ip netns exec "n$2" load etcd 3 1000 1 "$(count 15000 1)" 127.0.0.1
 }
 
-# shellcheck disable=SC2034	# kv.sh reads it
 offer-kv_run() {
 	local kv_user=65534 rc=0
 
