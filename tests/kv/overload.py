@@ -8,6 +8,8 @@ import signal
 import socket
 import time
 
+import grpc
+
 import ktap
 from gateway import PATIENCE, Gateway, encode
 from raw import PREFACE, connect, frame, frames, post, post_head
@@ -89,6 +91,20 @@ def probes_pass_a_full_lane_of_reads():
         assert server.call("Status")["version"]
         assert server.rpc.channel.unary_unary("/grpc.health.v1.Health/Check")(b"", PATIENCE)
         assert taken(server, "Range") < len(calls) and not count_done(calls)
+
+
+def short_put_passes_long_ones_that_are_compressed():
+    with Group() as group:
+        server = group[1]
+        path, request, _ = methods()["Put"]
+        data = request(key=b"bulk", value=bytes(MIB)).SerializeToString()
+        group.cut(1)
+        calls = [server.rpc.channel.unary_unary(path).future(
+            data, PATIENCE, compression=grpc.Compression.Gzip) for _ in range(6)]
+        has_taken(server, "Put", 4)
+        calls += begin_puts(server.rpc, 1, 1)
+        ktap.wait_for(lambda: taken(server, "Put") > 4)
+        assert not count_done(calls)
 
 
 def flood_of_renewals_is_answered():
@@ -207,6 +223,7 @@ def watchers_over_http1_get_a_revision_that_exceeds_the_buffers():
 
 ktap.run([burst_of_long_puts_may_take_longer_than_the_timeout,
           renewal_and_short_put_pass_the_long_puts_before_them, flood_of_renewals_is_answered,
+          short_put_passes_long_ones_that_are_compressed,
           probes_pass_a_full_lane_of_reads, long_request_waits_for_its_lane_and_holds_up_no_other,
           e12_waiting_calls_time_out_without_a_quorum,
           e12_waiting_calls_time_out_while_the_log_is_full, streams_of_a_connection_take_turns,

@@ -149,6 +149,17 @@ static void deliver_gzip(struct call *c, struct bytes packed)
 		deliver(c, (struct bytes){ message, z.total_out });
 }
 
+/* A complete message of gzip ends with its true size, which inflate() checks. */
+static size_t frame_cost(struct bytes b, size_t length)
+{
+	uint32_t size;
+
+	if (!b.data[0] || length < sizeof(size) || length > b.length - FRAME_HEAD)
+		return length;
+	memcpy(&size, b.data + FRAME_HEAD + length - sizeof(size), sizeof(size));
+	return MAX(length, MIN(le32toh(size), MESSAGE_MAX));
+}
+
 /* Both return the length of the first message, or 0 if it is not complete or must wait. */
 static size_t take_frame(struct call *c, struct bytes b)
 {
@@ -161,7 +172,7 @@ static size_t take_frame(struct call *c, struct bytes b)
 		too_long(c, length);
 	else if (b.data[0] && !c->is_gzip)
 		call_end(c, CODE_UNIMPLEMENTED, "paxos-kv takes no compression other than gzip");
-	if (c->ended || !lane_enter(c, length) || length > b.length - FRAME_HEAD)
+	if (c->ended || !lane_enter(c, frame_cost(b, length)) || length > b.length - FRAME_HEAD)
 		return 0;
 	(b.data[0] ? deliver_gzip : deliver)(c, (struct bytes){ b.data + FRAME_HEAD, length });
 	return FRAME_HEAD + length;
