@@ -598,7 +598,9 @@ class Logins:
 
 
 def main(requests, seed, other="paxos-kv"):
-    start = functools.partial(Etcd, None, "--bcrypt-cost=4", "--auth-token-ttl=86400")
+    # Between two of its commits, etcd 3.5.16 may read an earlier record of a user from a buffer.
+    start = functools.partial(Etcd, None, "--bcrypt-cost=4", "--auth-token-ttl=86400",
+                              "--backend-batch-limit=1")
     with start() as etcd, start() if other == "etcd" else Group(1, log_size=None) as kv:
         comparison = Comparison([etcd.url, (kv if other == "etcd" else kv[1]).url], int(seed))
         logins = Logins(comparison, other != "etcd")
