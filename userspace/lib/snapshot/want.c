@@ -108,7 +108,7 @@ bool store_save_is_asked(const struct store *st)
 	return !access(store_path(st, "wanted", path), F_OK);
 }
 
-/* Is somebody still asking for a state? */
+/* Is an application or a command still asking for a state? */
 bool store_state_is_wanted(const struct store *st)
 {
 	struct wanted w;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What the helper reports, and what it sees of its node and the members. */
+/* The reports of the helper, and its view of the node and the members. */
 #include <sys/param.h>
 
 #include "helper.h"
