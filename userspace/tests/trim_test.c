@@ -93,6 +93,8 @@ static bool is_kept(uint64_t instance)
 		return false;
 	if (wish.by_hand)
 		return !v.needed;
+	if (v.next_kept && instance > v.next_kept)
+		return true;
 	return !v.filling || v.trim < v.kept || (v.needed && !enough_copies_have(v.kept + 1));
 }
 
@@ -193,6 +195,7 @@ static void draw_kept(void)
 	v.kept = choose(END - 1);
 	v.kept *= v.kept >= v.trim;
 	v.needed = choose(2) && v.kept;
+	v.next_kept = choose(2) && v.kept && v.kept == v.trim ? v.kept + 1 : 0;
 }
 
 static void draw_directory(void)

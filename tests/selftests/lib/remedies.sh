@@ -11,6 +11,8 @@
 #   slow-disk: only a warning, which "health" makes
 #   twins: only a warning, which "members" makes
 #   log-short: only a warning, which userspace/tests/rebuild_test.c makes
+#   no-copy: only a warning, which "copies" makes
+#   few-copies: only a warning, which "copies" makes
 #   began-late: only a warning, which "renewed-hosts" makes
 
 # shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables

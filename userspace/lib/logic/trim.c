@@ -211,6 +211,8 @@ struct trim_plan trim_plan(const struct trim_view *v, const struct trim_members 
 	/* A state is of no use without the entries after it. The last repair must not starve. */
 	if (v->kept && !(v->needed ? wish->by_hand || (yields && reach > v->kept) : yields))
 		lower(&p, v->kept, WHY_KEPT, 0);
+	else if (yields && v->next_kept)
+		lower(&p, v->next_kept, WHY_KEPT, 0);
 	/* The log may be all from which a lost state can be built. "keep" spares it if it can. */
 	if (wish->by_hand ? trim_lacks_state(v) || v->damaged : trim_lacks_state(v) && !v->crowded)
 		lower(&p, 0, WHY_LOST_STATE, 0);

@@ -27,6 +27,7 @@ struct trim_view {
 	bool running;		/* an application has checked its store, and reports positions */
 	uint64_t kept;		/* a state that is being saved, sent or loaded, 0 = none */
 	bool needed;		/* a node waits for that state, and not only a backup */
+	uint64_t next_kept;	/* if @kept is the trim point: the next such state, 0 = none */
 };
 
 /* A membership, with this node if it votes. */

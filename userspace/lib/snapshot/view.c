@@ -5,6 +5,15 @@
 
 #include "snapshot.h"
 
+static uint64_t view_next_kept(const struct store *st)
+{
+	struct store later = *st;
+	bool needed;
+
+	later.group.trim++;
+	return store_kept(&later, &needed);
+}
+
 /*
  * Fill in @v, and open the file that it describes as @s, unless @s is NULL. Returns 0, or the error
  * of a file that @v shows as unreadable.
@@ -35,6 +44,8 @@ int store_view(struct store *st, struct trim_view *v, struct snapshot *s)
 	v->retired = !g->trim && store_retired(st);
 	/* In this order, a save that ends meanwhile shows in one of the two. */
 	v->kept = mark > 0 ? store_kept(st, &v->needed) : 0;
+	if (v->kept && v->kept == g->trim)
+		v->next_kept = view_next_kept(st);
 	if (!rc && newest.durable && !store_is_below(st, g->trim))
 		v->saved = store_saved(st);
 	if (s)

@@ -101,7 +101,7 @@ static void helper_note_plan(struct helper *h, const struct trim_view *v,
 	h->survey_at = !waits ? 0 : plan->reason == WHY_ROOM ? now + ROUND :
 		       now + MIN(LOOK_BUSY + (now - h->waits_since) / 4, ROUND);
 	if (v->policy != PAXOS_TRIM_AUTO || (plan->enough && trim_awaits_state(v)))
-		h->may_pass = plan->passes;
+		h->may_pass = plan->passes && (v->kept || store_has_position(&h->st));
 	if (plan->passes)
 		h->enough_at = now;
 }

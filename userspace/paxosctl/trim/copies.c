@@ -51,6 +51,7 @@ struct copies {
 /* Like ask_holdings(), for this node if @member is NULL. Waits until a position is proven. */
 static int ask_proof(struct store *st, const struct paxosnl_member *member, struct holdings *h)
 {
+	uint64_t advanced = 0;
 	int rc;
 
 	for (;;) {
@@ -58,7 +59,7 @@ static int ask_proof(struct store *st, const struct paxosnl_member *member, stru
 			      holdings_read(st, HOLDINGS_PROVEN, h);
 		if (rc || !h->durable || stop_asked())
 			return rc;
-		if (h->down)
+		if (h->down || demand_hangs(h->saves, &advanced))
 			break;
 		poll(NULL, 0, DEMAND_PAUSE);
 	}
@@ -309,12 +310,17 @@ static void copies_collect(struct ctl *ctl, const char *name)
 		     keeper, name);
 }
 
+/* The policy may have changed since the trim, and a file that cannot be read proves no state. */
 static bool copies_are_passed(struct ctl *ctl, const char *name)
 {
 	struct trim_view v;
 	struct store st;
 
-	return !store_init(&st, ctl->nl, name) && !store_view(&st, &v, NULL) && trim_is_passed(&v);
+	if (store_init(&st, ctl->nl, name))
+		return false;
+	store_view(&st, &v, NULL);
+	return trim_is_passed(&v) || (store_has_position(&st) && v.mark != MARK_ABSENT &&
+				      v.instance < v.trim);
 }
 
 /* The group is down, so only the certain loss of the application's state may stop the command. */

@@ -3,6 +3,7 @@
  * Before the voters change, or a host deletes its files, the voters that have trimmed past their
  * application get a state if too few copies would remain. The kernel gives votes by the log. P22
  */
+#include <errno.h>
 #include <poll.h>
 
 #include "trim.h"
@@ -12,12 +13,14 @@
 /**
  * struct tally - the answers of one survey
  * @passed: the future voters that have no state, and would fetch one
+ * @silent: the future voters that are up, and have not answered
  * @enough: the future voters have enough copies
  * @durable: some node has an application with durable positions
  * @source: some node can give a state
  */
 struct tally {
 	uint64_t passed;
+	uint64_t silent;
 	bool enough;
 	bool durable;
 	bool source;
@@ -62,6 +65,10 @@ static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint
 	m.present = voters_after(&st->group, m.present, node, votes);
 	t.enough = trim_reach(&m);
 	tally_add(&t, &own, m.present.nodes & 1ull << self);
+	/* A node that is busy with its fetch may miss a question. A helper of 0.2 passes nothing. */
+	t.passed |= fetch & m.present.nodes & ~sv.answered & ~(1ull << self);
+	for_each_index(i, sv.asked & ~sv.answered & m.present.nodes)
+		t.silent |= (uint64_t)(sv.reply[i].error != -EOPNOTSUPP) << i;
 	for_each_index(i, sv.answered)
 		tally_add(&t, &sv.reply[i].has, m.present.nodes & 1ull << i);
 	return t;
@@ -99,8 +106,15 @@ int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool vote
 		if (store_init(&st, ctl->nl, name))
 			return fail_kernel(ctl->nl, "group \"%s\"", name);
 		t = tally_make(&st, node, votes, t.passed);
-		if (t.enough || !t.passed || (first && !t.durable))
+		if (t.enough || !(t.passed | t.silent) || (first && !t.durable))
 			return EXIT_DONE;
+		if (!t.passed && !first) {
+			fail("warning: the service of node %u does not answer, so it is not known whether enough voters have the state of the application",
+			     nodes_first(t.silent));
+			return EXIT_DONE;
+		}
+		if (!t.passed)
+			continue;
 		if (!t.source || now_ms() >= end || stop_asked())
 			break;
 		if (first)

@@ -32,10 +32,13 @@ struct trim_members plan_count(struct store *st, const struct trim_view *v, uint
 	return plan_members(&sv, v);
 }
 
-/* Does a node that has trimmed past its application need a state, whatever the members have? */
+/*
+ * Does a node that has trimmed past its application need a state, whatever the members have?
+ * Without a position, the application may have the library of 0.1, which never asks for one.
+ */
 bool plan_needs_state(struct store *st)
 {
-	return st->group.needs_snapshot || store_state_is_wanted(st) ||
+	return st->group.needs_snapshot || store_state_is_wanted(st) || !store_has_position(st) ||
 	       !store_has_sessions(st, st->group.trim);
 }
 
