@@ -65,7 +65,7 @@ static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint
 	m.present = voters_after(&st->group, m.present, node, votes);
 	t.enough = trim_reach(&m);
 	tally_add(&t, &own, m.present.nodes & 1ull << self);
-	/* A node that is busy with its fetch may miss a question. A helper of 0.2 passes nothing. */
+	/* A node may miss a question during its fetch. A helper of 0.2 passes nothing. */
 	t.passed |= fetch & m.present.nodes & ~sv.answered & ~(1ull << self);
 	for_each_index(i, sv.asked & ~sv.answered & m.present.nodes)
 		t.silent |= (uint64_t)(sv.reply[i].error != -EOPNOTSUPP) << i;
