@@ -18,6 +18,10 @@
 /* "saving" has the time of a save's last progress at this offset. It counts for so many us. */
 #define PROGRESS_AT	8
 #define PROGRESS_LASTS	5000000
+#define PROGRESS_STALLS	120000000	/* after so many, the save counts as hung */
+
+/* A backup adds this to the byte of "saving" that it locks. */
+#define BACKUP_BYTES	0x2000000000000000ll
 
 static int activity_open(const struct store *st, const char *file)
 {
@@ -113,6 +117,32 @@ bool store_is_running(const struct store *st)
 	return !activity_find(st, "saving", 0, 1);
 }
 
+static void activity_write_progress(const struct store *st, uint64_t time)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, "saving", path),
+			    O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+	if (fd < 0)
+		return;
+	snapshot_write_at(fd, &time, sizeof(time), PROGRESS_AT);
+	close(fd);
+}
+
+/* Returns 0 if the last save has told of none. */
+static uint64_t activity_read_progress(const struct store *st)
+{
+	const int fd = activity_open(st, "saving");
+	uint64_t time;
+
+	if (fd < 0)
+		return 0;
+	if (pread(fd, &time, sizeof(time), PROGRESS_AT) != sizeof(time))
+		time = 0;
+	close(fd);
+	return time;
+}
+
 /*
  * Begin to save the state of @instance. A trim beyond that then does not make the save fail.
  * The caller passes @f->fd to store_end_saving(), also after an error.
@@ -123,25 +153,26 @@ int store_fix_base(struct store *st, uint64_t instance, const struct label *labe
 		f->fd = remote_fix_base(st, instance, label);
 		return f->fd < 0 ? f->fd : 0;
 	}
+	activity_write_progress(st, 0);
 	f->fd = activity_lock(st, "saving", instance);
 	return f->fd < 0 ? f->fd : base_get(st->nl, st->name, instance, &f->base);
 }
 
 /* Get the lowest locked instance whose following entries the log has, 0 = none. */
-static uint64_t activity_lowest(const struct store *st, const char *file)
+static uint64_t activity_lowest(const struct store *st, const char *file, off64_t zero)
 {
-	const off64_t from = (off64_t)MAX(st->group.trim, 1);
-	off64_t lowest = activity_find(st, file, from, 0), lower;
+	const off64_t from = zero + (off64_t)MAX(st->group.trim, 1);
+	off64_t lowest = activity_find(st, file, from, zero + BACKUP_BYTES - from), lower;
 
 	while (lowest > from && (lower = activity_find(st, file, from, lowest - from)) >= 0)
 		lowest = lower;
-	return lowest < from ? 0 : (uint64_t)lowest;
+	return lowest < from ? 0 : (uint64_t)(lowest - zero);
 }
 
 /* Get the instance of a save that store_fix_base() has begun, 0 = none. */
 uint64_t store_saving_from(const struct store *st)
 {
-	const off64_t byte = activity_find(st, "saving", 1, 0);
+	const off64_t byte = activity_find(st, "saving", 1, BACKUP_BYTES - 1);
 
 	return byte < 0 ? 0 : (uint64_t)byte;
 }
@@ -149,30 +180,25 @@ uint64_t store_saving_from(const struct store *st)
 /* Call this each second in which a save has got further. */
 void store_note_progress(const struct store *st)
 {
-	const uint64_t now = nl_now();
-	char path[PATH_MAX];
-	int fd;
-
 	if (nl_mode(st->nl)->served)
 		return remote_note_progress(st);
-	fd = open(store_path(st, "saving", path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	if (fd < 0)
-		return;
-	snapshot_write_at(fd, &now, sizeof(now), PROGRESS_AT);
-	close(fd);
+	activity_write_progress(st, nl_now());
 }
 
 /* Like store_saving_from(), but only if the save has just got further. */
 uint64_t store_save_advances(const struct store *st)
 {
-	const int fd = activity_open(st, "saving");
-	uint64_t last;
-	const bool fresh = fd >= 0 && pread(fd, &last, sizeof(last), PROGRESS_AT) == sizeof(last) &&
-			   nl_now() - last < PROGRESS_LASTS;
+	const uint64_t last = activity_read_progress(st);
 
-	if (fd >= 0)
-		close(fd);
-	return fresh ? store_saving_from(st) : 0;
+	return last && nl_now() - last < PROGRESS_LASTS ? store_saving_from(st) : 0;
+}
+
+/* A save without "freeze" tells no progress, and so never counts as hung. */
+bool store_save_hangs(const struct store *st)
+{
+	const uint64_t last = store_saving_from(st) ? activity_read_progress(st) : 0;
+
+	return last && nl_now() - last >= PROGRESS_STALLS;
 }
 
 /*
@@ -181,21 +207,23 @@ uint64_t store_save_advances(const struct store *st)
  */
 int store_keep_after(struct store *st, uint64_t instance, bool needed)
 {
-	return activity_lock(st, needed ? "needed" : "saving", MAX(instance, 1));
+	return activity_lock(st, needed ? "needed" : "saving",
+			     MAX(instance, 1) + (needed ? 0 : BACKUP_BYTES));
 }
 
 /* Get the instance of a state on its way, 0 = none. A repair comes before a backup. P22 */
 uint64_t store_kept(const struct store *st, bool *needed)
 {
 	/* In this order, a state that goes from one stage to the next shows in one of them. */
-	const uint64_t frozen = activity_lowest(st, "saving");
+	const uint64_t frozen = activity_lowest(st, "saving", 0);
+	const uint64_t backup = activity_lowest(st, "saving", BACKUP_BYTES);
 	const uint64_t asked = store_is_needed(st) ? frozen ? : store_peek(st) : 0;
-	uint64_t kept = activity_lowest(st, "needed");
+	uint64_t kept = activity_lowest(st, "needed", 0);
 
 	if (!kept && asked != UINT64_MAX && asked >= st->group.trim)
 		kept = asked;
 	*needed = kept;
-	return kept ? : frozen;
+	return kept ? : MIN(frozen ? : backup, backup ? : frozen);
 }
 
 /* Show that this helper heeds store_saving_from(). @lock is its descriptor of the file "helper". */

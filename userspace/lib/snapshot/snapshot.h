@@ -232,6 +232,7 @@ int store_fix_base(struct store *st, uint64_t instance, const struct label *labe
 uint64_t store_saving_from(const struct store *st);
 void store_note_progress(const struct store *st);
 uint64_t store_save_advances(const struct store *st);
+bool store_save_hangs(const struct store *st);
 int store_keep_after(struct store *st, uint64_t instance, bool needed);
 uint64_t store_kept(const struct store *st, bool *needed);
 void store_heed_saves(int lock);

@@ -236,6 +236,12 @@ static int save_demand(struct save *s)
 	uint64_t saved;
 	int rc = EXIT_DONE;
 
+	s->demanded = false;
+	if (demand_fetch(st)) {
+		s->demanded = true;
+		save_keep(s, store_saved(st));
+		return EXIT_DONE;
+	}
 	if (!demand_is_possible(st, application))
 		return EXIT_DONE;
 	s->demanded = true;

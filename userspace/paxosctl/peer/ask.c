@@ -234,24 +234,16 @@ static int copy_state(struct store *st, const struct paxosnl_member *member, uin
 	return rc;
 }
 
-/* Call this while the state is awaited. *@last is 0 at first. Not each save tells its progress. */
-bool demand_hangs(bool advances, uint64_t *last)
-{
-	*last = advances ? now_ms() : *last;
-	return *last && now_ms() - *last >= DEMAND_STALL;
-}
-
 int transfer_copy_state(struct store *st, const struct paxosnl_member *member, uint64_t least,
 			uint64_t most)
 {
-	uint64_t advanced = 0;
 	struct holdings h;
 	int rc;
 
 	while ((rc = copy_state(st, member, least, most)) == -ENODATA && !stop_asked() &&
 	       !ask_one(st, member, HOLDINGS_QUICK, &h) && h.durable &&
 	       h.prefix >= MAX(least, st->group.trim)) {
-		if (h.down || demand_hangs(h.saves, &advanced)) {
+		if (h.down) {
 			fail("cannot get the state from node %u: " SERVICE_IS_DOWN, member->node,
 			     h.service);
 			break;

@@ -43,9 +43,6 @@ int ask_one(struct store *st, const struct paxosnl_member *member, uint64_t how,
 #define ask_holdings(st, member, h)	ask_one(st, member, HOLDINGS_VERIFIED, h)
 
 #define DEMAND_PAUSE	200	/* ms between two requests for a state that is being saved */
-#define DEMAND_STALL	120000	/* ms without progress after which a command gives a save up */
-
-bool demand_hangs(bool advances, uint64_t *last);
 
 /*
  * Make the member's state this node's snapshot, if its instance is from @least to @most. Returns 0

@@ -110,8 +110,9 @@ static int answer_send(struct transfer *t, struct store *st, struct snapshot *s)
 	char end;
 
 	snapshot_close(s);
-	if (keeps && !rc)
-		TEMP_FAILURE_RETRY(recv(t->fd, &end, 1, 0));
+	/* A load may take any time, and the keepalive notices a host that has failed. */
+	while (keeps && !rc && recv(t->fd, &end, 1, 0) < 0 && (errno == EAGAIN || errno == EINTR))
+		;
 	store_end_saving(lock);
 	return rc;
 }

@@ -325,7 +325,9 @@ bool helper_fetch_any(struct helper *h, uint64_t least, bool state)
 	bool helped = false;
 	struct members m;
 
-	rebuild_end(h);
+	/* The application is about to load the last one. rebuild_step() bounds that wait. */
+	if (h->rebuild.fetched_at)
+		return false;
 	for (h->failed = 0; !helped && !stop_asked(); h->failed |= 1ull << (m.source.node - 1)) {
 		m = helper_members(h);
 		least = MAX(least, g->trim);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "trim.h"
+#include "util/report.h"
 
 #define DEMAND_LOOK	20	/* ms */
 #define DEMAND_PATIENCE	10000	/* ms in all that the service may spend without saving */
@@ -41,7 +42,7 @@ bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1])
 /* Let the application save a state of @least or later. Returns an exit code. */
 int demand_state(struct store *st, uint64_t least, const char *service)
 {
-	uint64_t idle = 0, advanced = 0, began;
+	uint64_t idle = 0, began;
 	bool saving;
 
 	for (;;) {
@@ -53,7 +54,7 @@ int demand_state(struct store *st, uint64_t least, const char *service)
 			return EXIT_DONE;
 		if (stop_asked())
 			return fail("interrupted");
-		if (idle >= DEMAND_PATIENCE || demand_hangs(store_save_advances(st), &advanced))
+		if (idle >= DEMAND_PATIENCE || store_save_hangs(st))
 			break;
 		if (!saving)
 			store_ask_save(st);
@@ -63,4 +64,31 @@ int demand_state(struct store *st, uint64_t least, const char *service)
 	fail("the application \"%s\" has the state of \"%s\" on this host, and does not save it: start the application or see its errors, or use another host",
 	     service, st->name);
 	return EXIT_REFUSED;
+}
+
+/*
+ * If the node has trimmed past its application, let its helper fetch a member's state. Returns
+ * false if the node has none afterwards, and also if it was not passed.
+ */
+bool demand_fetch(struct store *st)
+{
+	const uint64_t began = now_ms();
+	uint64_t active = began;
+	struct rebuilt last;
+	struct trim_view v;
+	bool asked = false;
+
+	while (!store_update(st) && !store_view(st, &v, NULL) && !stop_asked()) {
+		if (!trim_is_passed(&v))
+			return asked;
+		active = v.kept && v.needed ? now_ms() : active;
+		/* A rebuild that was overtaken would be so again. */
+		if (now_ms() - active >= DEMAND_PATIENCE ||
+		    (report_read_rebuilt(st->name, &last) && last.log_size && last.time > began))
+			break;
+		store_ask_save(st);
+		asked = true;
+		poll(NULL, 0, DEMAND_PAUSE);
+	}
+	return false;
 }

@@ -156,7 +156,7 @@ int holdings_read(struct store *st, uint64_t how, struct holdings *h)
 	}
 	h->busy = store_is_busy(st);
 	h->saves = store_save_advances(st);
-	h->down = h->durable && store_save_is_overdue(st);
+	h->down = h->durable && (store_save_is_overdue(st) || store_save_hangs(st));
 	snapshot_close(&s);
 	if (!rc && how == HOLDINGS_PROVEN && h->durable)
 		holdings_prove(st, h);
