@@ -90,7 +90,8 @@ void admin_reset_root(const char *group, const char *password_file)
 	}
 	if (status)
 		die(MIN((int)status, EXIT_NOT_KNOWN), "%s: %s", group, paxosnl_log_error(log));
-	printf("if the store has the user root, it now has this password\n");
+	printf("the servers set this password if the store has the user root\n"
+	       "to check that, run \"etcdctl --user root user get root\"\n");
 	buffer_free(&value);
 	paxosnl_log_close(log);
 }
