@@ -144,7 +144,8 @@ def process_and_commits_are_measured():
 
 def names_are_those_of_etcd():
     with Etcd(None, "--metrics", "extensive") as etcd, Group(1) as group:
-        group[1].call("Put", key=b"a")
+        for url in (etcd.url, group[1].url):
+            Rpc(url).call("Put", key=b"a")
         theirs, ours = (Gateway(url).request("/metrics")[1].decode()
                         for url in (etcd.url, group[1].url))
         types = [set(re.findall(r"^# TYPE ((?!paxos).*)", page, re.M)) for page in (ours, theirs)]

@@ -198,6 +198,16 @@ static const char *version_of(const char *text)
 	return text;
 }
 
+static uint64_t interval_of(const char *text)
+{
+	char *end;
+	const double seconds = strtod(text, &end);
+
+	if (*end || text[strspn(text, "0123456789.")] || seconds < 0.1 || seconds > 86400)
+		die(EXIT_FAILED, "invalid --progress-interval \"%s\": expected 0.1 to 86400", text);
+	return (uint64_t)(seconds * SECOND);
+}
+
 static void parse_server(struct options *o, const char *const *given)
 {
 	struct url advertised;
@@ -224,9 +234,7 @@ static void parse_server(struct options *o, const char *const *given)
 	o->insecure = given[O_INSECURE];
 	o->connections = (unsigned int)number_of("--max-connections",
 						 given[O_CONNECTIONS] ? : "1024", 1, 65536, false);
-	o->server.progress_interval = SECOND * (uint64_t)number_of("--progress-interval",
-								   given[O_PROGRESS] ? : "600", 1,
-								   86400, false);
+	o->server.progress_interval = interval_of(given[O_PROGRESS] ? : "600");
 }
 
 void options_parse(struct options *o, int argc, char **argv)

@@ -38,6 +38,7 @@ struct call {
 	char *path;
 	bool is_grpc;
 	bool is_gzip;
+	uint8_t client_version;		/* 1 + N for version 3.N of etcd's API, 0 = not known */
 	bool needs_leader;
 	bool wants_websocket;
 	struct identity identity;

@@ -215,8 +215,10 @@ static int on_frame_sent(nghttp2_session *h2, const nghttp2_frame *frame, void *
 static int on_invalid(nghttp2_session *h2, const nghttp2_frame *frame, int error, void *session)
 {
 	(void)h2;
-	(void)frame;
-	refusal_note(REFUSED_PROTOCOL, ((struct session *)session)->conn, nghttp2_strerror(error));
+	/* Go's client takes its leave with a GOAWAY that names a stream of its own. */
+	if (frame->hd.type != NGHTTP2_GOAWAY)
+		refusal_note(REFUSED_PROTOCOL, ((struct session *)session)->conn,
+			     nghttp2_strerror(error));
 	return 0;
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The request of a call: its header, and its messages in the framing of gRPC or as JSON. */
+#include <ctype.h>
 #include <stdlib.h>
 #include <zlib.h>
 
@@ -84,6 +85,9 @@ void call_header(struct call *c, struct bytes name, struct bytes value)
 		c->is_grpc = c->stream && bytes_are(value, grpc);
 	} else if (bytes_are(name, "hasleader") || bytes_are(name, "grpc-metadata-hasleader")) {
 		c->needs_leader = bytes_are(value, "true");
+	} else if (bytes_are(name, "client-api-version")) {
+		if (value.length == 3 && !memcmp(value.data, "3.", 2) && isdigit(value.data[2]))
+			c->client_version = (uint8_t)(1 + value.data[2] - '0');
 	} else if (bytes_are(name, "token") || bytes_are(name, "grpc-metadata-token")) {
 		take_token(c, value, true);
 	} else if (bytes_are(name, "authorization")) {

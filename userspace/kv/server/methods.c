@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The methods, their paths, and the way that each request takes. */
 #include <inttypes.h>
+#include <stdio.h>
 #include <sodium.h>
 #include <stdlib.h>
 
@@ -242,6 +243,7 @@ static const struct {
 
 static uint64_t requests[ARRAY_SIZE(methods)];
 static struct method_counts counts[ARRAY_SIZE(methods)];
+static uint64_t calls_by_version[2][11];	/* by is_stream and &call.client_version */
 
 static const char *after(const char *text, const char *prefix)
 {
@@ -298,6 +300,7 @@ void method_begin(struct call *call)
 	call->method = m;
 	call->began = clock_now();
 	counts[m - methods].started++;
+	calls_by_version[m->is_stream][call->client_version]++;
 	call->takes = m->takes;
 	call->gives = m->gives;
 	call->is_stream = m->is_stream;
@@ -456,6 +459,23 @@ const struct method_counts *method_counts(size_t index)
 	counts[index].type = !m->is_stream ? "unary" : m->takes_one ? "server_stream" :
 								      "bidi_stream";
 	return &counts[index];
+}
+
+void methods_print_versions(struct buffer *out, const char *metric)
+{
+	char version[16];
+	unsigned int i, stream;
+
+	for (i = 0; i < ARRAY_SIZE(calls_by_version[0]); i++) {
+		snprintf(version, sizeof(version), "3.%u", i - 1);
+		for (stream = 0; stream < 2; stream++) {
+			if (i && !calls_by_version[stream][i])
+				continue;
+			buffer_print(out, "%s{client_api_version=\"%s\",type=\"%s\"} %" PRIu64 "\n",
+				     metric, i ? version : "unknown", stream ? "stream" : "unary",
+				     calls_by_version[stream][i]);
+		}
+	}
 }
 
 void methods_print_counts(struct buffer *out)

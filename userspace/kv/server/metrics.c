@@ -116,6 +116,8 @@ static void add_calls(struct buffer *b)
 			     refusal_name(kind), refusal_count(kind));
 	describe(b, "paxos_kv_requests_total", "counter", "Messages from clients.");
 	methods_print_counts(b);
+	describe(b, "etcd_server_client_requests_total", "counter", "Calls, by version of the client.");
+	methods_print_versions(b, "etcd_server_client_requests_total");
 	add_methods(b, "grpc_server_started_total", "counter", "Calls that have begun.",
 		    add_started);
 	add_methods(b, "grpc_server_handled_total", "counter", "Calls that have ended.",

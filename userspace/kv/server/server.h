@@ -170,6 +170,7 @@ bool method_is_meant(const struct call *call);
 void method_begin(struct call *call);
 size_t method_take(struct call *call, struct bytes message);
 void methods_print_counts(struct buffer *out);
+void methods_print_versions(struct buffer *out, const char *metric);
 
 /* answer.c */
 void header_add(struct buffer *out, int64_t revision);
