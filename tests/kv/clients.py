@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Other people's programs: etcdctl, the tests of two Python packages, and kube-apiserver."""
+"""Other people's programs: etcdctl, the tests of two Python packages, and Kubernetes."""
 
 import importlib.util
 import json
@@ -16,7 +16,7 @@ import urllib.request
 import ktap
 from gateway import PATIENCE, Refused
 from ktap import wait_for
-from servers import Background, Etcd, Group, ask, etcdctl_line, is_silent, ports
+from servers import Background, Etcd, Group, ask, etcdctl_line, is_silent, output, ports
 
 
 def etcdctl_reads_and_writes():
@@ -186,7 +186,39 @@ def kube_apiserver_works_while_a_host_is_lost():
                 f"{api.PATH}?resourceVersion={begin}&resourceVersionMatch=Exact") == 410)
 
 
+def kubeadm_finds(group):
+    """Return its errors about etcd. Others are certain, because no container can run here."""
+    kubeadm = shutil.which("kubeadm")
+    with tempfile.TemporaryDirectory() as home:
+        with open(f"{home}/config", "w") as file:
+            file.write("\n---\n".join(json.dumps(
+                {"apiVersion": "kubeadm.k8s.io/v1beta4"} | part) for part in (
+                {"kind": "InitConfiguration", "localAPIEndpoint": {"advertiseAddress": "192.0.2.1"},
+                 "nodeRegistration": {"name": "localhost", "criSocket": f"unix://{home}/none",
+                                      "imagePullPolicy": "Never"}},
+                {"kind": "ClusterConfiguration",
+                 "kubernetesVersion": output([kubeadm, "version", "-o", "short"]).strip(),
+                 "etcd": {"external": {"endpoints": [s.url for s in group.servers]}}})))
+        # Without a PATH, it cannot ask this host's systemd or load a module.
+        said = subprocess.run([kubeadm, "init", "phase", "preflight", "-v1", "--config", file.name],
+                              env={"PATH": home}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              text=True, timeout=3 * PATIENCE).stdout
+    assert "validating the external etcd version" in said, said
+    return {line.strip() for line in said.splitlines() if "ExternalEtcd" in line}
+
+
+def kubeadm_accepts_the_servers():
+    if not shutil.which("kubeadm"):
+        raise ktap.Skip("neither kubeadm nor micromamba is in PATH")
+    output(["ip", "address", "add", "192.0.2.1/32", "dev", "lo"])
+    with Group() as group:
+        assert kubeadm_finds(group) == set()
+        group[3].stop()
+        group[3].start("--etcd-version", "3.1.0")
+        assert any("3.1.0" in line for line in kubeadm_finds(group))
+
+
 ktap.run([etcdctl_reads_and_writes, etcdctl_watch_goes_on_at_another_host,
           etcdctl_lock_and_elect_have_one_holder, etcd3gw_passes_its_tests,
           tooz_passes_its_tests_over_grpc, tooz_passes_its_tests_over_json,
-          kube_apiserver_works_while_a_host_is_lost])
+          kube_apiserver_works_while_a_host_is_lost, kubeadm_accepts_the_servers])

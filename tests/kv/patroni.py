@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Debian's Patroni with PostgreSQL on three hosts, with the commands of the manual's page.
+"""Debian's Patroni and vip-manager on three hosts, with the manual's commands and a limited login.
 
     patroni.py COMMAND...
 
 A host has its own network, name and files, and a node of the sandbox. COMMAND installs the
-packages, into overlays that end with the test. Without it, the test is skipped.
+packages, see overlay.py.
 """
 
 import glob
@@ -13,27 +13,15 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
-import tempfile
 import time
 
 import ktap
+import overlay
 from gateway import PATIENCE
 from ktap import wait_for
 from servers import Group, output
 
 PAGE = pathlib.Path(__file__).parents[2] / "Documentation/admin/etcd.rst"
-INSTALL = """mount -t tmpfs none $0
-mount -t tmpfs none /run
-for dir in etc usr var; do
-    mkdir $0/$dir $0/$dir.work
-    mount -t overlay -o lowerdir=/$dir,upperdir=$0/$dir,workdir=$0/$dir.work none /$dir
-done
-umount --lazy $0
-echo 127.0.0.1 localhost >/etc/hosts
-install /dev/stdin /usr/sbin/policy-rc.d <<<$'#!/bin/sh\\nexit 101'
-DEBIAN_FRONTEND=noninteractive "$@"
-mkdir -p /run/postgresql"""
 BOOT = """set -e
 hostname $0
 ip link set lo up
@@ -50,7 +38,24 @@ SYSTEMCTL = """systemctl() {
     setpriv --reuid postgres --regid postgres --init-groups env HOME=/var/lib/postgresql \
         patroni /etc/patroni/${3#*@}.yml >>/var/log/postgresql/patroni 2>&1 &
 }
+etcdctl() {
+    "$ETCDCTL" --dial-timeout=60s --command-timeout=60s "$@"
+}
 """
+LOGINS = """until paxos-kv --show; do sleep 1; done
+etcdctl put foreign 1
+etcdctl user add root:mighty
+etcdctl role add patroni
+etcdctl role grant-permission patroni --prefix readwrite /postgresql-common/
+etcdctl user add patroni:secret
+etcdctl user grant-role patroni patroni
+etcdctl auth enable
+if etcdctl --user patroni:secret get foreign; then exit 1; fi"""
+ADD_LOGIN = r"printf '  username: patroni\n  password: secret\n' >>/etc/patroni/dcs.yml"
+FLOATING = "10.0.0.100"
+VIP_MANAGER = """VIP_ETCD_USER=patroni VIP_ETCD_PASSWORD=secret "$VIP_MANAGER" --ip {address} \\
+    --netmask 24 --interface eth0 --trigger-key /postgresql-common/{version}-db/leader \\
+    --trigger-value $(hostname) >/var/log/postgresql/vip-manager 2>&1 &"""
 
 
 class Host:
@@ -82,6 +87,9 @@ class Host:
     def is_primary(self):
         return self.ask("SELECT pg_is_in_recovery()") == ["f"]
 
+    def has_floating_address(self):
+        return f" {FLOATING}/" in self.run("ip -o address show eth0")
+
     def link(self, up):
         output(["ip", "link", "set", f"to-{self.name}", "up" if up else "down"])
         (self.group.heal if up else self.group.cut)(self.node)
@@ -94,11 +102,16 @@ def manual(version):
 
 
 def fail_over(hosts, version):
+    hosts[0].run(LOGINS)
     for where, command in manual(version):
         if where == "a":
             wait_for(lambda: slowly(lambda: all(host.ask("SELECT 1") for host in hosts)), 300)
         for host in hosts if where == "all" else hosts[:1]:
             host.run(command)
+            if "dcs.yml" in command:
+                host.run(ADD_LOGIN)
+    for host in hosts:
+        host.run(VIP_MANAGER.format(address=FLOATING, version=version))
     old = wait_for(lambda: next((host for host in hosts if host.is_primary()), None))
     others = [host for host in hosts if host is not old]
 
@@ -107,6 +120,7 @@ def fail_over(hosts, version):
             host.run(f"patronictl -c /etc/patroni/{version}-db.yml list -f json"))}
 
     wait_for(lambda: slowly(lambda: "Sync Standby" in roles(old)), 120)
+    wait_for(lambda: holders(hosts) == [old])
     old.ask("CREATE TABLE numbers (n int)")
     # psql prints each number only after its commit, and the cut hits one that is under way.
     with subprocess.Popen(old.psql("-v", "ON_ERROR_STOP=1"), text=True, stdin=subprocess.PIPE,
@@ -123,11 +137,17 @@ def fail_over(hosts, version):
     kept = new.ask("SELECT n FROM numbers")
     ktap.note(f"{len(committed)} rows were committed, and the new primary has {len(kept)}")
     assert 50 <= len(committed) < 900 and set(committed) <= set(kept)
+    wait_for(lambda: holders(others) == [new])
     old.link(True)
-    old.run("until paxos-kv --show; do sleep 1; done")
+    old.run("until etcdctl --user root:mighty get foreign; do sleep 1; done")
     assert roles(old)["Leader"] == new.name and not old.is_primary()
     new.ask("INSERT INTO numbers VALUES (-1)")
     wait_for(lambda: slowly(lambda: {*old.ask("SELECT n FROM numbers")} == {"-1", *kept}), 180)
+    wait_for(lambda: holders(hosts) == [new])
+
+
+def holders(hosts):
+    return [host for host in hosts if host.has_floating_address()]
 
 
 def slowly(condition):
@@ -136,12 +156,8 @@ def slowly(condition):
 
 
 def another_host_takes_over_and_no_row_is_lost():
-    if not sys.argv[1:]:
-        raise ktap.Skip("PostgreSQL needs a second user, and so this test needs root")
-    assert os.environ.get("ISOLATED"), "the mounts need the namespaces of tests/kv/run"
-    with tempfile.TemporaryDirectory() as home:
-        subprocess.run(["bash", "-ec", INSTALL, home, *sys.argv[1:], "--no-download"], check=True,
-                       stdout=subprocess.DEVNULL)
+    overlay.install()
+    os.makedirs("/run/postgresql", exist_ok=True)
     programs = glob.glob("/usr/lib/postgresql/*/bin/initdb")
     output(["ip", "link", "add", "br0", "up", "type", "bridge"])
     with Group(port=2379, log_size=None, start=False) as group:
