@@ -30,6 +30,16 @@ start_systemd() {
 	init=$(pgrep -P "$outer")
 }
 
+# depmod would take minutes for all modules of the kernel, so hide those that paxos does not need.
+install_module() {
+	mkdir "$work/modules"
+	# shellcheck disable=SC2046	# one word for each file
+	cp $(modinfo -F depends "$PAXOS_KO" | tr , ' ' | xargs modinfo -n) "$work/modules"
+	cp "$PAXOS_KO" "$work/modules/paxos.ko"
+	mount --bind "$work/modules" "/lib/modules/$(uname -r)"
+	depmod 2>/dev/null
+}
+
 # inside WORD...: run systemctl in the namespaces of this systemd. While systemd is starting, it may
 # not answer a request. So give up after ten seconds. The caller can then try again.
 inside() {

@@ -151,4 +151,5 @@ def fill(host, count):
         client.call("Put", key=b"%d" % (number % 10), value=bytes([number % 256]) * 30000)
 
 
-{"load": load, "fill": fill}[sys.argv[1]](*sys.argv[2:])
+if __name__ == "__main__":
+    {"load": load, "fill": fill}[sys.argv[1]](*sys.argv[2:])
