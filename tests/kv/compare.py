@@ -521,6 +521,9 @@ class Logins:
         return None, None
 
     def answer_of(self, side, method, fields):
+        if method == "LeaseKeepAlive":
+            answer = json.loads(side.gateway.request("/v3/" + PATHS[method], encode(fields))[1])
+            return answer.get("error", answer)
         stream = side.rpc.listen(method, **{"create_request": fields} if method == "Watch" else
                                  fields)
         try:

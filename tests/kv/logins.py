@@ -249,6 +249,11 @@ def u4_each_key_needs_its_right():
         for method in "LeaseRevoke", "LeaseKeepAlive":
             refuses(*DENIED, app.call, method, ID=3)
             refuses(*NO_NAME, Gateway(group[1].url).call, method, ID=3)
+        renewals = Rpc(group[1].url, token=app.token).stream("LeaseKeepAlive")
+        for number, left in (3, None), (1, 600):
+            renewals.send(ID=number)
+            answer = renewals.next()
+            assert (answer["ID"], answer.get("TTL")) == (number, left)
         # Without the right to write, a reader of the candidates gets no key among them.
         for method in "Lock", "Campaign":
             for name in b"in", b"app1":
@@ -374,6 +379,8 @@ def u7_no_password_is_kept():
                 server.tool("--show", f"--pass-word={words[3]}", status=1),
                 server.tool("--import", f"http://root:{words[3]}@127.0.0.1:1", status=1)]
         assert server.refusals() == {"password": 2}
+        said.append(Gateway(server.url).request(
+            "/v3/auth/authenticate", b'{"password": "open-sesame\\q"}')[1].decode())
         log = group.ctl(1, "log", "show", "demo").stdout
         server.stop()
         for kept in log, server.file.read_bytes():
@@ -421,8 +428,12 @@ def u7_burst_of_logins_stops_no_renewal():
             assert renewals.next()["TTL"] == 600
         assert sum(each.done() and each.code() == grpc.StatusCode.OK for each in logins) < 20
         assert server.refusals().keys() == {"logins"}
+        assert token(server, "app")
+        assert sum(not each.done() for each in logins) > 200
+        long = request(name="slow", password="p" * 100_000).SerializeToString()
+        assert "too large" in crowd.unary_unary(path).future(
+            long, PATIENCE, compression=grpc.Compression.Gzip).details()
         crowd.close()
-        wait_for(lambda: not outcome(token, server, "app"))
 
 
 def u8_accounts_wait_for_all_servers():

@@ -114,7 +114,7 @@ void copy_accounts(struct import *i)
 
 	roles = client_try(i->from, AUTH "RoleList", &nothing, &kv__roles_response__descriptor);
 	if (!roles && client_got(i->from, ERR_DENIED))
-		return say("warning: the login lacks the role root, so no users and roles are copied");
+		return say("warning: without the role root, no users are copied, and logins stay OFF");
 	if (!roles && client_code(i->from) == CODE_UNIMPLEMENTED)
 		return;
 	if (!roles)

@@ -232,8 +232,11 @@ char *json_to_wire(const ProtobufCMessageDescriptor *type, struct bytes text, st
 		return text_of("invalid JSON: it has more than %d values", VALUES_MAX);
 	object = json_loadb((const char *)text.data, text.length,
 			    JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, &error);
+	/* U7: jansson goes on to quote the text, which may be a password. */
 	if (!object)
-		return text_of("invalid JSON: %s", error.text);
+		return text_of("invalid JSON: %.*s at byte %d",
+			       (int)((strstr(error.text, " near ") ? : strchr(error.text, 0)) -
+				     error.text), error.text, error.position);
 	why = message_to_wire(type, object, out);
 	json_decref(object);
 	return why;

@@ -25,6 +25,11 @@ struct answer *answer_begin(void)
 void answer_send(struct call *call, enum error error)
 {
 	reads_charge(&answer);
+	/* One stream renews all leases of a client, so one that is refused only gets no TTL. */
+	if (error == ERR_DENIED && call->lane == LANE_RENEWAL && call->is_grpc) {
+		refusal_note(REFUSED_RIGHT, call->conn, NULL);
+		error = ERR_NONE;
+	}
 	if (error || answer_is_full(&answer)) {
 		call_fail(call, error ? : ERR_LONG_ANSWER);
 	} else {

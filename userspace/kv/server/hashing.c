@@ -10,7 +10,8 @@
 #define QUEUE_MAX	256
 
 struct task {
-	STAILQ_ENTRY(task) link;
+	TAILQ_ENTRY(task) link;
+	uint64_t round;		/* each connection has one task in a round; 0 = it goes first */
 	struct call *call;
 	struct arena arena;
 	const void *request;
@@ -20,7 +21,8 @@ struct task {
 	bool worked;
 };
 
-static STAILQ_HEAD(, task) tasks = STAILQ_HEAD_INITIALIZER(tasks);
+static TAILQ_HEAD(task_list, task) tasks = TAILQ_HEAD_INITIALIZER(tasks);
+static uint64_t present_round = 1;
 static size_t n_tasks;
 static struct source finished;
 static pthread_t thread;
@@ -35,11 +37,9 @@ static void *run(void *task)
 	return NULL;
 }
 
-static void drop_first(void)
+static void drop(struct task *t)
 {
-	struct task *t = STAILQ_FIRST(&tasks);
-
-	STAILQ_REMOVE_HEAD(&tasks, link);
+	TAILQ_REMOVE(&tasks, t, link);
 	n_tasks--;
 	call_release(t->call);
 	arena_free(&t->arena);
@@ -51,12 +51,13 @@ static void start_next(void)
 {
 	struct task *t;
 
-	while (!running && (t = STAILQ_FIRST(&tasks))) {
+	while (!running && (t = TAILQ_FIRST(&tasks))) {
+		present_round = MAX(present_round, t->round);
 		running = !t->call->ended && !pthread_create(&thread, NULL, run, t);
 		if (running)
 			return;
 		call_fail(t->call, ERR_BUSY);
-		drop_first();
+		drop(t);
 	}
 }
 
@@ -70,7 +71,7 @@ static void join(void)
 
 static void thread_finished(struct source *source, uint32_t events)
 {
-	struct task *t = STAILQ_FIRST(&tasks);
+	struct task *t = TAILQ_FIRST(&tasks);
 
 	(void)source;
 	(void)events;
@@ -79,9 +80,40 @@ static void thread_finished(struct source *source, uint32_t events)
 		call_end(t->call, CODE_INTERNAL, "paxos-kv: libcrypt of this host refuses bcrypt");
 	if (!t->call->ended)
 		t->done(t->call, t->request, t->hash);
-	drop_first();
+	drop(t);
 	running = false;
 	start_next();
+}
+
+static uint64_t next_round(const struct conn *conn)
+{
+	uint64_t round = present_round;
+	const struct task *t;
+
+	for (t = TAILQ_FIRST(&tasks); t; t = TAILQ_NEXT(t, link))
+		if (t->call->conn == conn)
+			round = MAX(round, t->round + 1);
+	return round;
+}
+
+/* A full queue loses its last task, which is of the connection that has the most. */
+static void enqueue(struct task *new)
+{
+	struct task *t = TAILQ_LAST(&tasks, task_list);
+
+	while (t && t->round > new->round && t != TAILQ_FIRST(&tasks))
+		t = TAILQ_PREV(t, task_list, link);
+	if (t)
+		TAILQ_INSERT_AFTER(&tasks, t, new, link);
+	else
+		TAILQ_INSERT_HEAD(&tasks, new, link);
+	if (++n_tasks <= QUEUE_MAX)
+		return;
+	t = TAILQ_LAST(&tasks, task_list);
+	if (!t->call->ended)
+		refusal_note(REFUSED_LOGINS, t->call->conn, NULL);
+	call_fail(t->call, ERR_BUSY);
+	drop(t);
 }
 
 void hashing_add(struct call *call, const void *request, const char *password, const char *like,
@@ -89,13 +121,9 @@ void hashing_add(struct call *call, const void *request, const char *password, c
 {
 	struct task *t;
 
-	/* A long request would keep the lane of large writes while it waits. */
-	if (call->ticket.lane == LANE_LONG)
+	/* The memory of a long request would fill its lane while it waits. */
+	if (call->ticket.kept[call->ticket.lane] > CALL_SHORT)
 		return call_fail(call, ERR_TOO_LARGE);
-	if (n_tasks >= QUEUE_MAX) {
-		refusal_note(REFUSED_LOGINS, call->conn, NULL);
-		return call_fail(call, ERR_BUSY);
-	}
 	if (!finished.ready) {
 		finished.fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 		if (finished.fd < 0)
@@ -109,8 +137,9 @@ void hashing_add(struct call *call, const void *request, const char *password, c
 	memcpy(t->password, password, strnlen(password, PASSWORD_MAX));
 	memcpy(t->like, like, strnlen(like, HASH_SIZE - 1));
 	call_hold(call);
-	STAILQ_INSERT_TAIL(&tasks, t, link);
-	n_tasks++;
+	/* Only root sets passwords, and logins must not keep it from that. */
+	t->round = *like ? next_round(call->conn) : 0;
+	enqueue(t);
 	start_next();
 }
 
@@ -120,5 +149,5 @@ void hashing_close(void)
 		join();
 	running = false;
 	while (n_tasks)
-		drop_first();
+		drop(TAILQ_FIRST(&tasks));
 }

@@ -341,6 +341,12 @@ static void submit(struct call *call, const void *request)
 	command_add(call, &entry, NULL);
 }
 
+static void refuse_renewal(struct call *call, const Kv__LeaseId *lease, enum error error)
+{
+	wire_int(&answer_begin()->bytes, F_LEASE_ID, lease->id);
+	answer_send(call, error);
+}
+
 static bool admit(struct call *call, const void *request)
 {
 	const struct method *m = call->method;
@@ -348,6 +354,8 @@ static bool admit(struct call *call, const void *request)
 
 	if (error && (after(m->grpc, LOCK) || after(m->grpc, ELECT)))
 		candidate_fail(call, error);
+	else if (error && m->entry == KV__ENTRY__IS_RENEW)
+		refuse_renewal(call, request, error);
 	else if (error)
 		call_fail(call, error);
 	return !error;

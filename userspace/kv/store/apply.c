@@ -131,6 +131,8 @@ static enum error apply_entry(struct store *s, const uint8_t *head, struct bytes
 
 	if (!error)
 		error = check_entry(e) ? : entry_check_rights(s, e) ? : refusal(s, e);
+	if (error == ERR_DENIED && e->is_case == KV__ENTRY__IS_RENEW && a)
+		wire_int(&a->bytes, F_LEASE_ID, e->renew->id);
 	if (!error) {
 		error = run_entry(s, e, node, a);
 		if (error == ERR_NO_SPACE && !s->state.importing)
