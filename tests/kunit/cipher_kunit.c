@@ -357,6 +357,18 @@ static void new_disk_without_the_setting_gets_the_log_encrypted(struct kunit *te
 	KUNIT_EXPECT_EQ(test, survey(c, 1).missing, 0x4);
 }
 
+static void encryption_for_a_dead_member_ends(struct kunit *test)
+{
+	struct cluster *c = new_group(test, ALL, 0x4);
+
+	c->node[2]->down = true;
+	c->in_clear = 0;
+	cluster_pass(c, 2000);
+	KUNIT_EXPECT_EQ(test, c->in_clear, 0);
+	cluster_pass(c, 5000);
+	KUNIT_EXPECT_EQ(test, c->in_clear, 0x3);
+}
+
 static void key_changes_in_an_encrypted_group(struct kunit *test)
 {
 	struct cluster *c = new_group(test, ALL, ALL);
@@ -419,6 +431,7 @@ static struct kunit_case cipher_cases[] = {
 	KUNIT_CASE(node_with_the_setting_takes_nothing_in_the_clear),
 	KUNIT_CASE(replayed_or_lost_datagrams_do_not_end_encryption),
 	KUNIT_CASE(new_disk_without_the_setting_gets_the_log_encrypted),
+	KUNIT_CASE(encryption_for_a_dead_member_ends),
 	KUNIT_CASE(key_changes_in_an_encrypted_group),
 	KUNIT_CASE(full_messages_fit_the_smallest_mtu),
 	KUNIT_CASE(long_datagrams_have_the_length_of_the_probe),

@@ -3,16 +3,19 @@
  * P43: a node with the setting "encrypt" sends and takes only encrypted messages, whatever it knows
  * of its members. Its HELLOs report the setting.
  *
- * A node without the setting takes both forms, and encrypts while any member has the setting. So
+ * A node without the setting takes both forms, and encrypts while a member that is up has it. So
  * the hosts can change one by one, in both directions.
  */
 
 #include "encryption.h"
+#include "replica/rekey.h"
 
 /* The outbox must be empty, because its messages would have been filled for the old form. */
 static void update_form(struct paxos_core *core, struct paxos_outbox *ob)
 {
-	const u8 overhead = core->config.encrypt || core->encrypting ? PAXOS_WIRE_OVERHEAD : 0;
+	/* Everybody has the key of "auth none", with which a node may still send. */
+	const bool follows = core->encrypting && paxos_keyring_sends(&core->keys)->id;
+	const u8 overhead = core->config.encrypt || follows ? PAXOS_WIRE_OVERHEAD : 0;
 
 	if (overhead == core->overhead || PAXOS_VIOLATED(ob->n_out))
 		return;
@@ -87,6 +90,25 @@ void paxos_encryption_set(struct paxos_core *core, struct paxos_event *ev, struc
 	paxos_core_send_hello(core, core->members, false, ob);
 }
 
+/* A member may come back without the cipher, and could not tell so in an encrypted group. */
+static void forget_silent(struct paxos_core *core)
+{
+	u64 nodes;
+
+	for (nodes = core->encrypting; nodes; nodes &= nodes - 1)
+		if (core->now - core->peer[__ffs64(nodes)].encrypting_at >= PAXOS_SILENT_MS)
+			core->encrypting &= ~(nodes & -nodes);
+}
+
+/* Could a HELLO without a proof be from a new start of the member? */
+static bool may_be_new(const struct paxos_core *core, const struct paxos_peer *peer,
+		       const struct paxos_header *header)
+{
+	return !paxos_core_hears(core, peer) ||
+	       (header->boot > peer->boot &&
+		!memcmp(header->incarnation, peer->incarnation, PAXOS_ID_BYTES));
+}
+
 /*
  * Called for each HELLO, before it is answered. Unless @is_new, it may be a replay. But the member
  * can prove itself only by answering an encrypted question, so such a HELLO may begin encryption.
@@ -100,10 +122,13 @@ void paxos_encryption_hello(struct paxos_core *core, const struct paxos_header *
 
 	if (is_new)
 		peer->encrypts = encrypts;
-	if (encrypts && (is_new || !paxos_core_hears(core, peer)))
+	if (encrypts && (is_new || may_be_new(core, peer, header))) {
 		core->encrypting |= paxos_node_bit(header->sender);
-	else if (is_new)
+		peer->encrypting_at = core->now;
+	} else if (is_new) {
 		core->encrypting &= ~paxos_node_bit(header->sender);
+	}
+	forget_silent(core);
 	update_form(core, ob);
 }
 
@@ -113,5 +138,7 @@ enum paxos_reason paxos_encryption_refuse(struct paxos_core *core, const struct 
 	if (h->type == PAXOS_WIRE_HELLO)
 		paxos_core_peer(core, h->sender)->clear_at = max(core->now, 1ULL);
 	core->hello_at = min(core->hello_at, core->now + PAXOS_HELLO_SOON_MS);
+	/* The member may have only the new key, and drops this node's HELLOs until it uses that. */
+	paxos_rekey_go_on(core);
 	return PAXOS_REASON_CLEAR;
 }

@@ -295,6 +295,7 @@ struct paxos_path {
  * @silenced: it does not vote, either because it is on a hold that does not end by itself, or
  *	because its disk hangs
  * @encrypts: it has the setting "encrypt"
+ * @encrypting_at: time of the last HELLO that has set its bit in &paxos_core.encrypting
  * @clear_at: time when this node last refused a HELLO of it that was in the clear, 0 = never
  * @twins: if two hosts use the member's node id, its HELLOs alternate between two incarnations.
  *	This field counts how many times in a row the incarnation has quickly switched back.
@@ -349,6 +350,7 @@ struct paxos_peer {
 	bool journal;
 	bool silenced;
 	bool encrypts;
+	u64 encrypting_at;
 	u64 clear_at;
 	u8 twins;
 	struct paxos_place place;
