@@ -696,6 +696,7 @@ static void source_that_encrypts_sends_nothing_in_the_clear(void)
 {
 	struct line line = { .blocks = 0 };
 	unsigned int request;
+	int rc;
 
 	begin();
 	value(7, 1);
@@ -703,10 +704,16 @@ static void source_that_encrypts_sends_nothing_in_the_clear(void)
 	/* It begins before the hello, before the index, and before each of the first two blocks. */
 	for (request = 1; request <= 5; request++) {
 		encrypts_in[1] = request;
-		check(transfer(&line) == -ECONNRESET && !saved());
+		rc = transfer(&line);
+		encrypts_in[1] = 0;
+		check((rc == -ECONNRESET || rc == -EPIPE) && !saved());
 		check(line.received <= (request < 4 ? 0 : request - 3) * SNAPSHOT_BLOCK);
 	}
-	encrypts_in[1] = 0;
+	/* The receiver begins after its two requests for the connection's keys. */
+	encrypts_in[2] = 3;
+	rc = transfer(&line);
+	encrypts_in[2] = 0;
+	check(rc == -EPROTONOSUPPORT && !line.received);
 }
 
 static void encrypted_message_may_follow_signs_of_life(void)

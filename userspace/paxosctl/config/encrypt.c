@@ -59,7 +59,8 @@ static int check_members(struct ctl *ctl, const char *name)
 
 	if (rc || !ctl->nl->encrypt_unable)
 		return rc;
-	rc = encrypt_request(ctl, name, true, false);
+	/* If the last answer has just come, take the setting back until it is stored. */
+	rc = encrypt_request(ctl, name, true, false) ? : encrypt_request(ctl, name, false, false);
 	if (rc != -EPROTONOSUPPORT)
 		return rc ? fail_request(ctl, name) : EXIT_DONE;
 	while (!(rc = encrypt_read(ctl, name, &group)) && ctl->nl->encrypt_unable) {

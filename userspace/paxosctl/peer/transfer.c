@@ -481,7 +481,8 @@ static int transfer_flush(struct snapshot *s)
  * round trip is long: one block, plus one for each ms of the round trip. On a fast link, ask for
  * more still, so that the two hosts work at the same time.
  */
-static int transfer_fill(struct transfer *t, struct snapshot *s, const struct snapshot *old)
+static int transfer_fill(struct transfer *t, struct store *st, struct snapshot *s,
+			 const struct snapshot *old)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
 	uint64_t i, count, begun, trip, took, more = 0, flushed = 0;
@@ -497,7 +498,7 @@ static int transfer_fill(struct transfer *t, struct snapshot *s, const struct sn
 		if (!count)
 			continue;
 		begun = now_us() + trip;
-		rc = transfer_fetch(t, s, i, count, bytes);
+		rc = transfer_check_form(t, st) ? : transfer_fetch(t, s, i, count, bytes);
 		if (!rc && (t->gentle || t->received - flushed >= FLUSH_BYTES)) {
 			rc = transfer_flush(s);
 			flushed = t->received;
@@ -532,7 +533,7 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 	if (s->fd < 0)
 		return -errno;
 	store_find(st, &old);
-	rc = transfer_fill(t, s, &old);
+	rc = transfer_fill(t, st, s, &old);
 	progress_end();
 	snapshot_close(&old);
 	if (rc)
