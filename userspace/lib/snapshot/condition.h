@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* What applications tell "group health" through paxosnl_log_report(). */
+/* The reports of applications to "group health", see paxosnl_log_report(). */
 #ifndef PAXOSNL_CONDITION_H
 #define PAXOSNL_CONDITION_H
 
