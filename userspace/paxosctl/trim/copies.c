@@ -51,7 +51,6 @@ struct copies {
 /* Like ask_holdings(), for this node if @member is NULL. Waits until a position is proven. */
 static int ask_proof(struct store *st, const struct paxosnl_member *member, struct holdings *h)
 {
-	uint64_t advanced = 0;
 	int rc;
 
 	for (;;) {
@@ -59,7 +58,7 @@ static int ask_proof(struct store *st, const struct paxosnl_member *member, stru
 			      holdings_read(st, HOLDINGS_PROVEN, h);
 		if (rc || !h->durable || stop_asked())
 			return rc;
-		if (h->down || demand_hangs(h->saves, &advanced))
+		if (h->down)
 			break;
 		poll(NULL, 0, DEMAND_PAUSE);
 	}
