@@ -142,6 +142,26 @@ def late_removal_spares_the_key_of_a_new_attempt():
         assert keys(client) == [b"door/2"]
 
 
+def repeated_call_that_is_given_up_leaves_the_key():
+    """The server cannot tell which of the two calls its client has made last."""
+    with Group(1) as group:
+        client = group[1].rpc
+        grant(client, 1, 2)
+        client.call("Lock", name=b"door", lease=1)
+        first = queue_up(client, "Lock", 2)
+        refuses(4, None, client.call, "Lock", timeout=1, name=b"door", lease=2)
+        assert is_silent(first, 0.5)
+        client.call("Unlock", key=b"door/1")
+        assert first.next()["key"] == b"door/2"
+
+
+def long_name_is_refused():
+    with Group(1) as group:
+        for method in "Lock", "Campaign":
+            refuses(2, "etcdserver: request is too large", group[1].call, method, name=bytes(4097))
+        assert group[1].call("Lock", name=bytes(4096))["key"]
+
+
 def etcdctl_and_the_services_exclude_each_other():
     with Group(2) as group:
         client = group[1].rpc
@@ -298,6 +318,7 @@ ktap.run([u4_each_method_needs_its_right, u5_waiters_and_observers_end_with_thei
           answers_are_those_of_etcd, waiters_get_their_turns_in_order,
           waiter_without_its_key_is_refused, deadline_and_closed_connection_remove_the_key,
           late_removal_spares_the_key_of_a_new_attempt,
+          repeated_call_that_is_given_up_leaves_the_key, long_name_is_refused,
           etcdctl_and_the_services_exclude_each_other, observer_gets_each_leader_and_value,
           lagging_observer_misses_no_leader, long_queue_is_searched_in_steps,
           lock_protects_a_counter_while_the_store_compacts])

@@ -5,6 +5,7 @@
  *
  * The key of a client that gives up is deleted. That entry may be late, while the client has asked
  * another server again. So each claim writes the key, and a deletion is void after a later write.
+ * A Put may be late too, so only the claim that has created the key deletes it.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -12,6 +13,7 @@
 #include "waits.h"
 
 #define SESSION_TTL	60	/* of the lease for a request that names none */
+#define LOCK_NAME_MAX	(4 * KIB)	/* a key's deletion is queued with the renewals */
 
 struct claim {
 	struct job job;		/* without a call, the client is gone */
@@ -23,6 +25,7 @@ struct claim {
 	int64_t lease;
 	int64_t written;	/* the revision of its Put, 0 = there was none */
 	bool is_campaign;
+	bool names_lease;	/* the client has chosen it, so a repeated call has the same key */
 	bool in_log;		/* a command of it has no outcome yet */
 	bool in_barrier;
 	bool has_waited;
@@ -212,7 +215,7 @@ static bool claim_step(struct job *job, struct answer *part, size_t room)
 	error = claim_check(c);
 	if (error) {
 		/* The client will ask again, and its key keeps its place. */
-		c->owns_key &= error != ERR_REPLACED;
+		c->owns_key &= error != ERR_REPLACED || !c->names_lease;
 		candidate_fail(job->call, error);
 		return false;
 	}
@@ -227,7 +230,6 @@ static bool claim_step(struct job *job, struct answer *part, size_t room)
 	}
 	if (s->found.length) {
 		c->has_waited = true;
-		c->owns_key = true;
 		wait_begin(&c->own, job, buffer_bytes(&c->key));
 		wait_begin(&c->ahead, job, buffer_bytes(&s->found));
 		job->call->lasts = true;
@@ -317,7 +319,10 @@ static void claim_begin(struct call *call, const Kv__Campaign *request, bool is_
 	};
 	call->job = &c->job;
 	c->is_campaign = is_campaign;
+	c->names_lease = request->lease;
 	c->lease = request->lease ? : (int64_t)random_id();
+	if (request->name.len > LOCK_NAME_MAX)
+		return candidate_fail(call, ERR_TOO_LARGE);
 	if (!search_init(&c->search, bytes_of(request->name)))
 		return candidate_fail(call, ERR_BUSY);
 	buffer_set(&c->value, bytes_of(request->value));
