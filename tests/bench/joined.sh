@@ -4,6 +4,8 @@
 # joined-*: the group that "cluster join" sets up, with a key, journals and the service. The disks
 # answer at once, and node 1 leads. NAME_run prints the row NAME.
 
+joined_options=()	# for "cluster create"
+
 # joined_host NODE COMMAND...: run a command with the directories of a node
 joined_host() {
 	PAXOS_CONFIG_DIR=/tmp/joined/etc$1 PAXOS_STATE_DIR=/tmp/disk.$1 \
@@ -14,7 +16,8 @@ joined_host() {
 joined_prepare() {
 	network 3 "${MTU:?}" && disk_ms=0 disks_begin 3 && mkdir -p /tmp/joined &&
 		mount -m -t tmpfs none /etc/systemd &&
-		paxosctl cluster create g1 10.0.0.{1,2,3} file /tmp/joined/hosts >&2
+		paxosctl cluster create g1 10.0.0.{1,2,3} file /tmp/joined/hosts \
+			"${joined_options[@]}" >&2
 }
 
 joined_start() {

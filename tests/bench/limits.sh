@@ -87,6 +87,9 @@ limits=(
 	'offer-kv			.scenes.quiet.worst <= 12000'
 	'pause-kv			.pauses_ms|.[length/2|floor] <= 140'
 
+	# No Put takes 250 ms longer because of a fault on another host.
+	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
+
 	# A learner slows the commits little. It was catching up during the whole run if it is still
 	# behind at the end.
 	'pace				.beside/.alone <= 1.1'
