@@ -77,7 +77,10 @@ limits=(
 	'latency-joined			.scenes|([.[].p99]|max)/.quiet.p99 <= 1.5'
 	'latency-memory			.scenes.loops.p99/.scenes.quiet.p99 <= 1.5'
 	'latency-burst			.scenes.quiet.worst <= 6500'
-	'pause-joined			.pauses_ms|.[length/2|floor] <= 120'
+	'latency-cached			.scenes.remedy.p99/.scenes.quiet.p99 <= 1.5'
+	'pause-joined			.pauses_ms|.[length/2|floor] <= 50'
+	'pause-joined			.pauses_ms|max <= 60'
+	'pause-quick			.pauses_ms|.[length/2|floor] <= 7'
 	'latency-kv			.scenes.quiet.median <= 360'
 	'latency-kv			.scenes.loops.median <= 500'
 	'latency-kv			.scenes.loops.p99 <= 5000'
@@ -90,9 +93,11 @@ limits=(
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
 
-	# A learner slows the commits little. It was catching up during the whole run if it is still
-	# behind at the end.
-	'pace				.beside/.alone <= 1.1'
+	# A learner may get two values for each commit, which costs CPU time but delays few commits.
+	# It was catching up during the whole run if it is still behind at the end. Times are in ns.
+	'pace,1				.median.beside/.median.alone <= 1.05'
+	'pace,1				.p99.beside <= 200000'
+	'pace,256			.median.beside/.median.alone <= 2.1'
 	'pace				.behind >= 1'
 	'pace				.learned_per_second >= 10000'
 
