@@ -140,8 +140,9 @@ void clock_await(int fd, uint64_t until)
 {
 	const uint64_t now = clock_now(), ns = until > now ? until - now : 0;
 	const struct timespec limit = { ns / 1000000000, ns % 1000000000 };
+	struct pollfd wanted = { .fd = fd, .events = POLLIN };
 
-	if (ppoll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, &limit, NULL) < 0)
+	if (ppoll(&wanted, 1, &limit, NULL) < 0)
 		die("ppoll fails");
 }
 

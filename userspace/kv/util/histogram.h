@@ -5,7 +5,7 @@
 #include "base.h"
 
 #define BUCKETS		14
-#define BUCKET_FIRST	(SECOND / 1000)	/* the bound of the first bucket; each next one doubles it */
+#define BUCKET_FIRST	(SECOND / 1000)	/* the first bound; each next one is twice as high */
 
 /* Times, in the unit of clock_now(). */
 struct histogram {

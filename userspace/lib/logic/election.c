@@ -282,7 +282,7 @@ static void election_back_off(struct election *e, uint64_t now, uint64_t least)
 	uint64_t spread = min_u64(max_u64(e->group.timeout_min / 2, MS) << e->losses, most);
 	uint64_t rank = ELECTION_PRIORITY_MAX - e->priority;
 
-	/* A first attempt stays within one step of the priorities, so that they keep their order. */
+	/* A first attempt stays within one step of priority, so that priorities still win. */
 	if (e->turn == ELECTION_FIRST) {
 		spread = 1;
 	} else if (e->turn == ELECTION_LATER) {
