@@ -240,6 +240,22 @@ static void longest_value_always_fits(struct kunit *test)
 						      NULL));
 }
 
+/* A trim has freed short values. Two pages are left, and the next value needs three. */
+static void spare_chunks_make_room_for_a_long_value(struct kunit *test)
+{
+	struct paxos_pool *pool = new_pool(test, 1 << 20);
+	bool full = false;
+
+	cluster_give(test, pool, PAXOS_CHUNK_TINY, 32);
+	cluster_give(test, pool, PAXOS_CHUNK_SMALL, 64);
+	cluster_give(test, pool, PAXOS_CHUNK_MIDDLE, 200);
+	cluster_give(test, pool, PAXOS_CHUNK_PAGE, 2);
+	pool->limit = pool->given;
+	KUNIT_EXPECT_NULL(test, paxos_value_alloc(pool, 9000, PAXOS_KIND_VALUE, &full));
+	KUNIT_EXPECT_TRUE(test, full);
+	KUNIT_EXPECT_TRUE(test, paxos_pool_wants_worker(pool));
+}
+
 static void reserve_follows_the_limit(struct kunit *test)
 {
 	struct paxos_pool *pool = new_pool(test, 1 << 20);
@@ -291,6 +307,7 @@ static struct kunit_case pool_cases[] = {
 	KUNIT_CASE(reserve_grows_once_the_pool_was_empty),
 	KUNIT_CASE(reserve_is_a_small_part_of_the_log),
 	KUNIT_CASE(longest_value_always_fits),
+	KUNIT_CASE(spare_chunks_make_room_for_a_long_value),
 	KUNIT_CASE(reserve_follows_the_limit),
 	KUNIT_CASE(drain_frees_released_values),
 	{}

@@ -185,9 +185,9 @@ bool paxos_pool_is_low(const struct paxos_pool *pool)
 }
 
 /*
- * Returns true if the pool has reached its limit, one class has no free chunk, and another class
- * has spare chunks. The worker can then take the spare chunks back, which makes room for chunks of
- * the empty class.
+ * Returns true if the pool has reached its limit, one class is low, and another class has spare
+ * chunks. The worker can then take the spare chunks back, which makes room for chunks of the low
+ * class. That class may never get empty, because a long value takes all its pages or none.
  */
 static bool is_lopsided(const struct paxos_pool *pool)
 {
@@ -195,7 +195,7 @@ static bool is_lopsided(const struct paxos_pool *pool)
 	enum paxos_chunk_class c;
 
 	for (c = 0; c < PAXOS_CHUNK_CLASSES; c++) {
-		if (!pool->n_free[c] && paxos_pool_is_full(pool, c))
+		if (pool->n_free[c] < pool->reserve[c] / 2 && paxos_pool_is_full(pool, c))
 			lacking = true;
 		if (paxos_pool_spares(pool, c))
 			spare = true;
