@@ -395,9 +395,9 @@ def e11_lease_outlasts_a_full_log():
     group.line[2:2] = ["trim", "manual"]
     with group:
         group[1].call("LeaseGrant", ID=7, TTL=4)
-        for line in (b"x" * 30_000, b"x"):
+        for line, count in (b"x" * 30_000, 400), (b"x", 20_000):
             done = group.ctl(1, "log", "append", "demo", "-", "timeout", "3000", check=False,
-                             input=(line + b"\n") * 400)
+                             input=(line + b"\n") * count)
             assert done.returncode and b"the log is full" in done.stderr, done.stderr
         time.sleep(5.5)
         group.ctl(1, "log", "trim", "demo", "to", "100", "force")
