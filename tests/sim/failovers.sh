@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Who leads after a fault, and when, with the default timeouts and three or five voters.
+# The next leader and the time until it leads, with the default timeouts and three or five voters.
 # scripts/stories sources this file. Each fault prints the lines of a story. It strikes at the time
 # $at, when the node $leader leads.
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What a backup holds if trims overtake it, and whether that omits values of other topics. */
+/* The content of a backup that trims overtake, and whether it omits values of other topics. */
 #include "backup/extent.h"
 #include "logic/topic.h"
 #include "tap.h"

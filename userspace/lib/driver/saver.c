@@ -219,7 +219,7 @@ bool saver_is_heeded(const struct saver *s, const struct store *st)
 	return __atomic_load_n(&s->based, __ATOMIC_ACQUIRE) && store_heeds_save(st, &s->fixed);
 }
 
-/* Whoever waits for the state can tell a long save from one that hangs only by this. */
+/* A command that waits for the state can tell a long save from a hung one only by this. */
 static void saver_watch_spool(struct saver *s, const struct store *st)
 {
 	struct stat now;

@@ -276,7 +276,7 @@ static const struct command commands[] = {
 	  "                        [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ] [ encrypt ]\n"
 	  "       Write the file NAME.cluster, with a new key. HOST is a name or an address,\n"
 	  "       perhaps with :PORT. Copy the file to each host for \"cluster join\".\n"
-	  "       encrypt: nobody without the key can read the values on the network." },
+	  "       encrypt: the values on the network can be read only with the key." },
 	{ "join", cluster_join,
 	  "join FILE [ journal PATH ] [ node N [ local ADDR ] ] [ wait ] [ alone ]\n"
 	  "                        [ timeout MS ]\n"
