@@ -126,7 +126,8 @@ class Gateway:
 
     def listen(self, method, convert=result, headers=None, **fields):
         connection = self.connect()
-        connection.request("POST", "/v3/" + PATHS[method], encode(fields), headers or self.headers())
+        connection.request("POST", "/v3/" + PATHS[method], encode(fields),
+                           headers or self.headers())
         sock = connection.sock
         lines = connection.getresponse()
         sock.settimeout(None)
