@@ -47,7 +47,7 @@ static bool are_enough(const struct trim_voters *set, uint64_t instance)
 	int i;
 
 	for (i = 0; i <= SELF; i++) {
-		voters += set->nodes >> i & 1;
+		voters += (uint32_t)(set->nodes >> i & 1);
 		copies += set->nodes >> i & 1 && truth.copy[i] >= instance;
 	}
 	return copies >= 2 && 2 * copies > voters && copies >= set->quorum_2;
