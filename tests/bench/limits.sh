@@ -88,7 +88,7 @@ limits=(
 	'latency-kv-rt			.scenes.loops.p99 <= 500'
 	'offer-kv			.scenes.quiet.p99 <= 4000'
 	'offer-kv			.scenes.quiet.worst <= 12000'
-	'pause-kv			.pauses_ms|.[length/2|floor] <= 140'
+	'pause-kv			.pauses_ms|.[length/2|floor] <= 60'
 
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
