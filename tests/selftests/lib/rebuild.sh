@@ -89,21 +89,9 @@ end() {
 	works "${nodes[@]}"
 }
 
-named_size() {
-	size=$(ctl "$victim" group health "$group" 2>&1 |
-		sed -n 's/.*has not lasted.*log-size \([0-9]*M\).*/\1/p')
-	[ -n "$size" ] || ! pause 1
-}
-
 # The victim's rebuild is too slow for the log, until all hosts follow the advice of health.
 returns_with_the_named_size() {
-	local i
-
-	wait_for 60 named_size
-	note "health names $size"
-	for i in "${nodes[@]}"; do
-		ctl "$i" group set "$group" log-size "$size"
-	done
+	take_named_size "$victim" "${nodes[@]}"
 	wait_for 90 serves "$victim"
 }
 

@@ -53,6 +53,24 @@ works() {
 	done
 }
 
+# named_size HOST: for wait_for; set $size to the log that a rebuild of the host would have needed
+named_size() {
+	size=$(ctl "$1" group health "$group" 2>&1 |
+		sed -n 's/.*has not lasted.*log-size \([0-9]*M\).*/\1/p')
+	[ -n "$size" ] || ! pause 1
+}
+
+# take_named_size HOST ALL_HOSTS...
+take_named_size() {
+	local i
+
+	wait_for 60 named_size "$1"
+	note "health names $size"
+	for i in "${@:2}"; do
+		ctl "$i" group set "$group" log-size "$size"
+	done
+}
+
 # lacks_fault HOST ID
 lacks_fault() {
 	[[ $(ctl "$1" -j group health "$group") != *"\"$2\""* ]]
