@@ -3,6 +3,7 @@
 
 import http.client
 import json
+import signal
 
 import ktap
 from crowd import PREFIX, Crowd, fill, heap, name
@@ -166,10 +167,25 @@ def header_names_no_revision_whose_events_are_owed():
             del owed[:len(got)]
 
 
+def watch_that_lags_a_little_gets_an_answer_for_each_revision():
+    with Group() as group:
+        stream = group[2].rpc.watch(key=b"a")
+        assert stream.next()["created"]
+        for count, sizes in (5, [1] * 5), (40, [40]):
+            group[2].process.send_signal(signal.SIGSTOP)
+            for _ in range(count):
+                group[1].call("Put", key=b"a")
+            last = group.prefix(1)
+            ktap.wait_for(lambda: group.prefix(2) >= last)
+            group[2].process.send_signal(signal.SIGCONT)
+            assert [len(stream.next()["events"]) for _ in sizes] == sizes
+
+
 ktap.run([forty_lists_take_little_memory_and_let_short_reads_pass,
           sorted_lists_and_txns_wait_for_room, answer_in_one_piece_has_a_limit,
           sorted_range_with_a_limit_gives_the_first_of_all_keys,
           list_outlasts_a_snapshot_and_a_compaction,
           list_that_holds_back_more_than_the_quota_ends, thousand_watchers_get_a_burst,
           large_deletion_reaches_each_kind_of_watch,
-          header_names_no_revision_whose_events_are_owed])
+          header_names_no_revision_whose_events_are_owed,
+          watch_that_lags_a_little_gets_an_answer_for_each_revision])

@@ -14,6 +14,7 @@
 #define WATCH_BYTES_MAX	(64 * MIB)	/* of all watches with their keys */
 #define WRITE_VISITS	(6 * STEP_VISITS)	/* suffice for a batch that one step has measured */
 #define NO_WATCH	(-1)
+#define LIVE_LAG	16		/* revisions */
 
 enum watch_state { INACTIVE, UP_TO_DATE, BEHIND };
 
@@ -30,6 +31,7 @@ struct watch {
 	int64_t next;			/* it has had, or does not want, the earlier revisions */
 	struct interest wants;
 	struct hold hold;		/* while it is behind */
+	bool live;			/* it has been up to date */
 	bool progress;
 	bool denied;			/* it has lost its right, and its client is not told yet */
 	bool quiet;			/* it has had no event in this interval of progress */
@@ -144,6 +146,7 @@ static void set_state(struct watch *w, enum watch_state state)
 		TAILQ_REMOVE(&w->stream->behind, w, link);
 	n_behind = n_behind + (state == BEHIND) - (w->state == BEHIND);
 	w->state = state;
+	w->live |= state == UP_TO_DATE;
 	if (state == UP_TO_DATE)
 		tree_insert(&by_key, w, &w->by_key);
 	if (state != BEHIND)
@@ -246,6 +249,12 @@ static void begin_events(struct watch *w, const struct batch *b, struct buffer *
 	w->quiet = false;
 }
 
+/* As in etcd, a watch that keeps up gets an answer for each revision. Some clients count them. */
+static size_t batch_room(const struct watch *w, size_t room)
+{
+	return w->live && revision() - w->next < LIVE_LAG ? 1 : room;
+}
+
 static void catch_up(struct watch *w, struct answer *part, size_t room)
 {
 	struct watch_stream *s = w->stream;
@@ -257,7 +266,7 @@ static void catch_up(struct watch *w, struct answer *part, size_t room)
 	if (!hold_next(w))
 		return cancel_compacted(w);
 	if (!b->measured) {
-		batch_measure(b, server.store, &w->wants, part, STEP_VISITS, room);
+		batch_measure(b, server.store, &w->wants, part, STEP_VISITS, batch_room(w, room));
 		if (!b->measured)
 			return;
 		if (b->length)
