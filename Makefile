@@ -140,13 +140,14 @@ lintian:
 	@$(call ktap,tests/packages/lint)
 
 #: make bench     count the CPU instructions for each decided value, in paxos.ko and other systems;
-#:                T="PREFIX ..." selects some; NODES="3 5" BYTES="64 1024" OUTSTANDING="1 8 64 256"
-#:                and COUNT=N set the sizes, MTU=9000 the links and CPU=avx2 the CPU; SHORT=1 takes
-#:                half a minute; PROFILE=N prints the N functions that run the most instructions
+#:                T="PREFIX ..." selects some, T='NAME$' one; NODES="3 5" BYTES="64 1024"
+#:                OUTSTANDING="1 8 64 256" and COUNT=N set the sizes, MTU=9000 the links and
+#:                CPU=avx2 the CPU; SHORT=1 takes half a minute; PROFILE=N prints the N functions
+#:                that run the most instructions
 .PHONY: bench
 bench:
 	@$(call ktap,NODES="$(NODES)" BYTES="$(BYTES)" OUTSTANDING="$(OUTSTANDING)" COUNT="$(COUNT)" \
-		MTU="$(MTU)" CPU="$(CPU)" SHORT="$(SHORT)" PROFILE="$(PROFILE)" tests/bench/run $(T))
+		MTU="$(MTU)" CPU="$(CPU)" SHORT="$(SHORT)" PROFILE="$(PROFILE)" tests/bench/run $(value T))
 
 #: make arch      run the core's unit tests on i386, arm64 and s390x, and build the module for arm64
 .PHONY: arch

@@ -5,8 +5,18 @@
 
 pids=()
 
+# profile/table needs the places of the programs.
+save_maps() {
+	local pid
+
+	for pid in "${pids[@]}"; do
+		grep -s ' r-xp .* /' "/proc/$pid/maps" >>"$OUT/maps"
+	done
+}
+
 # end_all: kill the background processes of a system
 end_all() {
+	save_maps
 	[ ${#pids[@]} -eq 0 ] || kill -KILL "${pids[@]}"
 	wait
 	pids=()

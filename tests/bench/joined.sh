@@ -43,6 +43,7 @@ joined_start() {
 
 # Each service stops its group.
 joined_halt() {
+	save_maps
 	# shellcheck disable=SC2154	# cluster.sh sets it
 	[ ${#pids[@]} -eq 0 ] || kill "${pids[@]}"
 	wait
