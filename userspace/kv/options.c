@@ -102,7 +102,8 @@ static int64_t number_of(const char *name, const char *text, int64_t min, int64_
 	if (isdigit((unsigned char)*text) && !errno && !*end && number >= min && number <= max)
 		return number;
 	die(EXIT_FAILED, "invalid %s \"%s\": expected %" PRId64 "%s to %" PRId64 "%s", name, text,
-	    size ? min >> 20 : min, size ? "M" : "", size ? max >> 20 : max, size ? "M" : "");
+	    size ? min >> 20 : min, size ? "M" : "", size ? max >> 20 : max,
+	    size ? "M, with the unit K, M or G" : "");
 }
 
 static void parse_setting(Kv__Settings *s, const char *text)
