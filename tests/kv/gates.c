@@ -3,6 +3,8 @@
  * Makes a disk hang, by LD_PRELOAD. A flush of the file NAME waits while $GATES/NAME exists, and
  * makes $GATES/NAME.reached.
  */
+#define _GNU_SOURCE
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
@@ -11,7 +13,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-static int flush(long call, int fd)
+static void pass_gate(int fd)
 {
 	char link[32], file[PATH_MAX] = "", gate[2 * PATH_MAX], reached[3 * PATH_MAX];
 
@@ -22,15 +24,25 @@ static int flush(long call, int fd)
 		for (; !access(gate, F_OK); usleep(20000))
 			close(creat(reached, 0600));
 	}
-	return (int)syscall(call, fd);
 }
 
 int fsync(int fd)
 {
-	return flush(SYS_fsync, fd);
+	pass_gate(fd);
+	return (int)syscall(SYS_fsync, fd);
 }
 
 int fdatasync(int fd)
 {
-	return flush(SYS_fdatasync, fd);
+	pass_gate(fd);
+	return (int)syscall(SYS_fdatasync, fd);
+}
+
+int sync_file_range(int fd, off64_t at, off64_t length, unsigned int flags)
+{
+	__typeof__(sync_file_range) *real = dlsym(RTLD_NEXT, __func__);
+
+	if (flags & SYNC_FILE_RANGE_WAIT_BEFORE)
+		pass_gate(fd);
+	return real(fd, at, length, flags);
 }

@@ -13,7 +13,7 @@ from large import MIB, Start, Writers, fill, lose_store, read_back
 from rpc import Rpc
 from servers import Etcd, Group, cpu_ms, etcdctl_line, ports, refuses
 
-LARGE = 1536 * MIB
+SMALL, LARGE = 200 * MIB, 1536 * MIB
 LONG = 1800
 
 
@@ -53,11 +53,11 @@ def rebuild(size):
 
 
 def rebuild_under_writes_grows_linearly():
-    for small, large in zip(rebuild(200 * MIB), rebuild(LARGE)):
+    for small, large in zip(rebuild(SMALL), rebuild(LARGE)):
         assert large <= 1.5 * small
 
 
-def etcd_does_the_same():
+def rebuild_etcd(size):
     """A new member gets a snapshot only if the leader has dropped the first entries."""
     def join(name):
         peer = f"http://127.0.0.1:{next(ports)}"
@@ -76,14 +76,19 @@ def etcd_does_the_same():
     with contextlib.ExitStack() as stack:
         first = stack.enter_context(Etcd(None, *options))
         client, peers = Rpc(first.url), [f"default={first.peer}"]
-        fill(client, LARGE)
+        fill(client, size)
         for _ in range(6000):
             client.call("DeleteRange", key=b"absent")
         with Writers(client, Rpc(join("second").url)):
             began = time.monotonic()
             join("third")
-            ktap.note(f"{LARGE // MIB} MiB: rebuilt in {time.monotonic() - began:.1f} s")
-            assert save_snapshot(first.url) > LARGE
+            ktap.note(f"{size // MIB} MiB: rebuilt in {time.monotonic() - began:.1f} s")
+            assert save_snapshot(first.url) > size
+
+
+def etcd_does_the_same():
+    rebuild_etcd(SMALL)
+    rebuild_etcd(LARGE)
 
 
 def full_store_is_read_back_after_a_restart():

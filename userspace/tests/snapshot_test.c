@@ -101,6 +101,12 @@ int __wrap_fdatasync(int fd)
 	return __wrap_fsync(fd);
 }
 
+int __wrap_sync_file_range(int fd, off64_t at, off64_t length, unsigned int flags)
+{
+	errno = sync_error;
+	return sync_error && flags & SYNC_FILE_RANGE_WAIT_BEFORE ? -1 : 0;
+}
+
 static void begin(void)
 {
 	check(!system("rm -rf \"$PAXOS_STATE_DIR\"/*"));

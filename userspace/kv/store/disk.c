@@ -26,8 +26,9 @@
 #define SUM_SIZE	8
 #define POSITION_SIZE	28
 #define LINEAGE_SIZE	16
-#define LOAD_STEP	(32 * MIB)	/* LMDB keeps the memory of its largest transaction */
+#define LOAD_STEP	(8 * MIB)	/* LMDB keeps the memory of its largest transaction */
 #define RECORD_MAX	(4 * MIB)
+#define FILE_BUFFER	(256 * KIB)
 #define CHECK_SECONDS	600	/* of CPU time; a damaged file can make LMDB loop */
 
 /* How the check of a file ends. A crash counts as CHECK_DAMAGED. */
@@ -506,13 +507,16 @@ struct frozen *disk_freeze(struct disk *d)
 	return f;
 }
 
-static FILE *file_of(int fd, const char *mode)
+/* @buffer must last until the file is closed. */
+static FILE *file_of(int fd, const char *mode, char buffer[FILE_BUFFER])
 {
 	const int copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	FILE *file = copy < 0 ? NULL : fdopen(copy, mode);
 
 	if (!file && copy >= 0)
 		close(copy);
+	if (file)
+		setvbuf(file, buffer, _IOFBF, FILE_BUFFER);
 	return file;
 }
 
@@ -530,18 +534,35 @@ static bool save_record(const struct label *label, struct bytes record, void *fi
 int disk_save(struct frozen *f, int fd)
 {
 	MDB_env *env = mdb_txn_env(f->txn);
-	FILE *file = file_of(fd, "w");
+	char *buffer = allocate(FILE_BUFFER);
+	FILE *file = file_of(fd, "w", buffer);
 	bool saved = file && fwrite(SNAPSHOT_MAGIC, MAGIC_SIZE, 1, file) &&
 		     walk(f, label_of(LABEL_ALARM, 0, 0), save_record, file) &&
 		     fputc(0, file) != EOF;
 
 	if (file && fclose(file))
 		saved = false;
+	free(buffer);
 	layers_drop(&f->edits, f->edits.count);
 	mdb_txn_abort(f->txn);
 	env_put(env);
 	free(f);
 	return saved ? 0 : -1;
+}
+
+/* The disk writes one step of a load while the next is read. The last commit flushes all. */
+static void commit_step(struct writing *w)
+{
+	struct disk *d = w->disk;
+	int fd;
+
+	must(d, mdb_env_set_flags(d->env, MDB_NOSYNC, 1));
+	must(d, mdb_txn_commit(w->txn));
+	must(d, mdb_env_set_flags(d->env, MDB_NOSYNC, 0));
+	must(d, mdb_env_get_fd(d->env, &fd));
+	if (sync_file_range(fd, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE) &&
+	    errno != ENOSYS)
+		must(d, errno);
 }
 
 static const char *load_records(struct writing *w, FILE *file, struct buffer *record)
@@ -570,7 +591,7 @@ static const char *load_records(struct writing *w, FILE *file, struct buffer *re
 		dirty += length + LABEL_MAX + SUM_SIZE;
 		if (dirty < LOAD_STEP)
 			continue;
-		must(w->disk, mdb_txn_commit(w->txn));
+		commit_step(w);
 		*w = write_begin(w->disk);
 		dirty = 0;
 	}
@@ -579,13 +600,16 @@ static const char *load_records(struct writing *w, FILE *file, struct buffer *re
 
 const char *disk_load(struct disk *d, int fd)
 {
+	char *buffer = allocate(FILE_BUFFER);
+	FILE *file = file_of(fd, "r", buffer);
 	struct buffer record = { NULL };
-	FILE *file = file_of(fd, "r");
 	struct writing w;
 	const char *why;
 
-	if (!file)
+	if (!file) {
+		free(buffer);
 		return strerror(errno);
+	}
 	w = write_begin(d);
 	why = load_records(&w, file, &record);
 	if (why)
@@ -595,5 +619,6 @@ const char *disk_load(struct disk *d, int fd)
 	disk_settle(d);
 	buffer_free(&record);
 	fclose(file);
+	free(buffer);
 	return why;
 }

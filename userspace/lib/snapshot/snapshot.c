@@ -24,6 +24,10 @@ struct snapshot_session {
 	uint64_t closed;
 };
 
+/* Blocks that may wait for the disk, and in its cache. */
+#define QUEUED_MAX	8
+#define CACHED_MAX	128
+
 #define SUMMARY_MARK	"summary"
 #define TOPICS_MARK	"topics"
 #define REGISTRY_MARK	"registered"
@@ -91,15 +95,28 @@ int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at)
 	return 0;
 }
 
-/* Let the disk begin with the block while the next one is made. The flush reports any error. */
+/* Keep the disk busy, but let it owe so little that the journal's writes are not delayed. */
+static int snapshot_pace(int fd, uint64_t block)
+{
+	const off64_t at = (off64_t)(block * SNAPSHOT_BLOCK), size = SNAPSHOT_BLOCK;
+	int rc = sync_file_range(fd, at, size, SYNC_FILE_RANGE_WRITE);
+
+	if (!rc && block >= QUEUED_MAX)
+		rc = sync_file_range(fd, at - QUEUED_MAX * size, size, SYNC_FILE_RANGE_WAIT_BEFORE);
+	if (!rc && !((block + 1) % CACHED_MAX))
+		rc = fdatasync(fd);
+	return rc && errno != EINVAL && errno != ESPIPE && errno != ENOSYS ? -errno : 0;
+}
+
+/* After a failed flush any block of the file may be lost, so the file is then emptied. */
 int snapshot_write_block(int fd, const void *bytes, size_t length, uint64_t block)
 {
-	const int rc = snapshot_write_at(fd, bytes, length, block * SNAPSHOT_BLOCK);
+	int rc = snapshot_write_at(fd, bytes, length, block * SNAPSHOT_BLOCK);
 
-	if (!rc && length == SNAPSHOT_BLOCK)
-		sync_file_range(fd, (off64_t)(block * SNAPSHOT_BLOCK), SNAPSHOT_BLOCK,
-				SYNC_FILE_RANGE_WRITE);
-	return rc;
+	if (rc || length < SNAPSHOT_BLOCK)
+		return rc;
+	rc = snapshot_pace(fd, block);
+	return rc && ftruncate(fd, 0) ? -errno : rc;
 }
 
 static int snapshot_read_at(int fd, void *bytes, size_t length, uint64_t at)
@@ -129,8 +146,6 @@ static int stream_end_block(struct stream *w, size_t length)
 	uint8_t sum[SNAPSHOT_SUM];
 
 	snapshot_sum(sum, w->block, length);
-	if (block && !(block % SNAPSHOT_FLUSH) && fdatasync(w->s->fd) && errno != EINVAL)
-		return -errno;
 	return snapshot_write_block(w->s->fd, w->block, length, block) ? :
 	       index_append(w->s, sum, sizeof(sum));
 }

@@ -19,7 +19,6 @@
 #define SNAPSHOT_VERSION	1
 #define SNAPSHOT_BLOCK		(256 * 1024)	/* bytes per block; each block has a checksum */
 #define SNAPSHOT_SUM		32		/* bytes of a checksum (BLAKE2b) */
-#define SNAPSHOT_FLUSH		16		/* blocks; a longer flush would delay the journal */
 #define SNAPSHOT_HAS_STATE	1
 #define SNAPSHOT_DURABLE	2
 

@@ -19,6 +19,7 @@
 
 #define SAVE_TIMEOUT	10000u	/* ms */
 #define SAVE_AGAIN	(-1)	/* not an exit code: a trim or a new snapshot came in between */
+#define FLUSH_BLOCKS	16	/* a longer flush would delay the journal */
 
 /**
  * struct save - a run of "backup save"
@@ -142,7 +143,7 @@ static int save_snapshot(struct save *s, enum backup_part part, struct snapshot 
 		}
 		rc = save_part(s, part, bytes, snapshot_block_length(from, i));
 		/* The journal may be on the same disk. */
-		if (!rc && !((i + 1) % SNAPSHOT_FLUSH) && fdatasync(fileno(s->file)))
+		if (!rc && !((i + 1) % FLUSH_BLOCKS) && fdatasync(fileno(s->file)))
 			rc = save_fail(s);
 	}
 	return rc || !from->base ? rc : save_part(s, part, from->index, from->index_length);

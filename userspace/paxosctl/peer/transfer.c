@@ -26,7 +26,7 @@
 #define INDEX_MAX	UINT32_MAX	/* bytes; enough for a snapshot of 32 TiB */
 #define REQUEST_MAX	64u		/* maximum number of blocks in one request */
 #define REQUEST_US	20000		/* a request gets more blocks if they come faster */
-#define FLUSH_BYTES	(SNAPSHOT_FLUSH * SNAPSHOT_BLOCK)
+#define BURST_BYTES	(16 * SNAPSHOT_BLOCK)	/* may pass a slow link at once */
 
 /* Further waits of 10 s for the source to make a snapshot of a large log. */
 #define PATIENCE_START	11
@@ -485,7 +485,7 @@ static int transfer_fill(struct transfer *t, struct store *st, struct snapshot *
 			 const struct snapshot *old)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
-	uint64_t i, count, begun, trip, took, more = 0, flushed = 0;
+	uint64_t i, count, begun, trip, took, more = 0;
 	int rc = 0;
 
 	for (i = 0; i < s->blocks && !rc; i += count ? : 1) {
@@ -499,13 +499,10 @@ static int transfer_fill(struct transfer *t, struct store *st, struct snapshot *
 			continue;
 		begun = now_us() + trip;
 		rc = transfer_check_form(t, st) ? : transfer_fetch(t, s, i, count, bytes);
-		if (!rc && (t->gentle || t->received - flushed >= FLUSH_BYTES)) {
+		if (!rc && t->gentle)
 			rc = transfer_flush(s);
-			flushed = t->received;
-		}
 		took = MAX(now_us(), begun) - begun;
-		/* The first blocks may pass a slow link in a burst. */
-		if (flushed && !t->gentle)
+		if (t->received >= BURST_BYTES && !t->gentle)
 			more = took < REQUEST_US ? MIN(more + 1, REQUEST_MAX) : more / 2;
 		if (!rc && t->pause && t->pause(took, t->data)) {
 			transfer_end(t);
