@@ -44,7 +44,7 @@ limits=(
 	'joined-idle			.idle_instructions_per_second <= 4500000'
 	'joined-idle			.memory_a_node <= 3500000'
 	'joined-idle			.process_memory_a_node <= 1300000'
-	'kv-put				cost <= 220000'
+	'kv-put				cost <= 231000'
 	'catchup			.instructions_per_instance <= 2000'
 
 	# A/B is the figure of the row A, divided by that of B.

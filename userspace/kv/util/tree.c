@@ -77,16 +77,21 @@ struct node *tree_ceiling(const struct tree *t, const void *key)
 
 static struct node *insert_below(struct tree *t, struct node *n, const void *key, struct node *new)
 {
+	struct node **child;
+	int before;
+
 	if (!n)
 		return refresh(t, new);
 	if (t->compare(key, n) < 0) {
 		new->next = n;
-		n->left = insert_below(t, n->left, key, new);
+		child = &n->left;
 	} else {
 		new->previous = n;
-		n->right = insert_below(t, n->right, key, new);
+		child = &n->right;
 	}
-	return balance(t, n);
+	before = height(*child);
+	*child = insert_below(t, *child, key, new);
+	return (*child)->height == before && !t->update ? n : balance(t, n);
 }
 
 void tree_insert(struct tree *t, const void *key, struct node *node)

@@ -7,6 +7,8 @@
 #include "netlink/nl.h"
 #include "netlink/watch.h"
 
+#define ROSTER_FRESH	100	/* microseconds */
+
 /* Get the last of the recoveries that @instance has passed, 0 = none. */
 static uint64_t recovery_at(const struct paxos_channel_roster *roster, uint64_t instance)
 {
@@ -43,6 +45,17 @@ static enum paxosnl_status info_ask(struct paxosnl_log *log, struct paxos_channe
 	return info_may_ask(log) ? : info_return(log, watch_roster(log->nl, log->group, roster));
 }
 
+/* A program asks after each step, which may just have asked. A later change causes another step. */
+static enum paxosnl_status info_get(struct paxosnl_log *log, struct paxos_channel_roster *roster)
+{
+	const struct reader *r = log->reader;
+
+	if (!r || !r->roster_at || nl_now() - r->roster_at > ROSTER_FRESH)
+		return info_ask(log, roster);
+	*roster = r->roster;
+	return PAXOSNL_OK;
+}
+
 enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_info *info)
 {
 	const uint32_t size = info->size;
@@ -52,7 +65,7 @@ enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_inf
 	if (size < sizeof(*info))
 		return log_fail(log, EINVAL, "invalid size: expected sizeof(struct paxosnl_info)");
 	status = log_may_use(log) ? : (log->follows ? PAXOSNL_OK : log_subscribe(log)) ? :
-		 info_ask(log, &roster);
+		 info_get(log, &roster);
 	if (status)
 		return status;
 	memset(info, 0, size);

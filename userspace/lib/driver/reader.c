@@ -524,6 +524,7 @@ static int reader_learn_roster(struct reader *r)
 	if (rc)
 		return rc == -EOPNOTSUPP ? 0 : rc;
 	r->roster = roster;
+	r->roster_at = nl_now();
 	r->roster_upto = r->st.group.prefix;
 	return 0;
 }
@@ -547,6 +548,7 @@ int reader_step(struct reader *r)
 	const struct paxosnl_group *g = &r->st.group;
 	int rc = reader_look(r);
 
+	r->roster_at = 0;
 	if (r->wants_roster && !rc)
 		rc = reader_learn_roster(r);
 	if (!rc && r->flushed.on)

@@ -97,6 +97,7 @@ struct lineage {
  * @wants_roster: the program asks for recoveries, see paxosnl_log_recovery()
  * @roster: has all recoveries up to @roster_upto
  * @roster_upto: see @roster, 0 = it is not valid
+ * @roster_at: when the last step has got @roster, 0 = it has not
  */
 struct reader {
 	struct store st;
@@ -130,6 +131,7 @@ struct reader {
 	bool wants_roster;
 	struct paxos_channel_roster roster;
 	uint64_t roster_upto;
+	uint64_t roster_at;
 };
 
 /**
