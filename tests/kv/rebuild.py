@@ -126,10 +126,10 @@ def writes_pass_a_slow_load():
 
 
 def both_keep(file):
-    """Without the rebuild, the nodes would trim a log that is five eighths full."""
+    """The writes nearly fill the three quarters of the log that a rebuild may use."""
     with rebuild_hangs_in(file) as group:
         time.sleep(NEED_GAP + 1)
-        group.write(0.66)
+        group.write(0.7)
         time.sleep(2)
         trims = [row["trim"] for row in group.nodes()]
         group.release(file)
