@@ -32,12 +32,13 @@ static void found_stalled(struct health *h, const char *cause)
 	found_fault(h, IS_STALLED, node, "%s; %s", cause, text);
 }
 
+/* An application that waits for the state of a member has not stalled. */
 static bool waits_for_save(struct store *st)
 {
 	struct trim_view v;
 
 	store_view(st, &v, NULL);
-	return trim_awaits_state(&v);
+	return trim_awaits_state(&v) && !(trim_is_passed(&v) && store_state_is_wanted(st));
 }
 
 /* A busy log is nearly full most of the time, which is no fault while it is trimmed. */

@@ -8,7 +8,7 @@
 #include "trim.h"
 
 #define UNDECIDED	"the last decided instance is lower: instance %" PRIu64
-#define TOO_FEW		", and %u voters have a later copy, where %u are needed"
+#define TOO_FEW		", and too few voters have a later copy: %u, where %u are needed"
 #define NO_SECOND	"no second host has a state beyond instance %" PRIu64
 
 /* This node's snapshot is not verified here, because no trim past a state depends on that copy. */
@@ -96,6 +96,9 @@ const char *plan_explain(struct store *st, const struct trim_view *v, struct sna
 		if (plan->limit)
 			say("the application has saved its state only up to instance %" PRIu64,
 			    plan->limit);
+		else if (plan->copies < plan->enough)
+			say("this node has no state of the application" TOO_FEW, plan->copies,
+			    plan->enough);
 		else
 			say("no snapshot has the state of the application");
 		break;
