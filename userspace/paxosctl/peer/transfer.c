@@ -454,18 +454,20 @@ static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first
 
 /*
  * Is block @i available without asking the source? An earlier transfer may have left the block in
- * the file of @s. If the node's old snapshot has the same block, copy it from there.
+ * the file of @s. If the node's old snapshot has the same block, copy it from there. Returns 1,
+ * 0 or a negative errno.
  */
-static bool transfer_has_block(struct snapshot *s, const struct snapshot *old, uint64_t i,
-			       void *bytes)
+static int transfer_has_block(struct snapshot *s, const struct snapshot *old, uint64_t i,
+			      void *bytes)
 {
 	const size_t sum = i * SNAPSHOT_SUM;
 
 	if (!snapshot_read_block(s, s->fd, i, bytes))
-		return true;
-	return i < old->blocks && !memcmp(old->index + sum, s->index + sum, SNAPSHOT_SUM) &&
-	       !snapshot_read_block(s, old->fd, i, bytes) &&
-	       !snapshot_write_at(s->fd, bytes, snapshot_block_length(s, i), i * SNAPSHOT_BLOCK);
+		return 1;
+	if (i >= old->blocks || memcmp(old->index + sum, s->index + sum, SNAPSHOT_SUM) ||
+	    snapshot_read_block(s, old->fd, i, bytes))
+		return 0;
+	return snapshot_write_block(s->fd, bytes, snapshot_block_length(s, i), i) ? : 1;
 }
 
 /* After a failed flush any block of the file may be lost, so empty the file. */
@@ -493,9 +495,10 @@ static int transfer_fill(struct transfer *t, struct store *st, struct snapshot *
 		trip = transfer_round_trip(t);
 		count = 0;
 		while (count < MIN(1 + more + trip / 1000, REQUEST_MAX) && i + count < s->blocks &&
-		       !transfer_has_block(s, old, i + count, bytes))
+		       !(rc = transfer_has_block(s, old, i + count, bytes)))
 			count++;
-		if (!count)
+		rc = MIN(rc, 0);
+		if (rc || !count)
 			continue;
 		begun = now_us() + trip;
 		rc = transfer_check_form(t, st) ? : transfer_fetch(t, s, i, count, bytes);

@@ -14,13 +14,20 @@
 #define PUT(key, value)	"{put:{key:'" key "',value:'" value "'}}"
 #define ALL		"key:'~',range_end:'~'"
 
-static unsigned int flushes, open_flags;
+static unsigned int flushes, steps, open_flags;
 
 /* LMDB calls this function instead of that of the C library. */
 int fdatasync(int fd)
 {
 	flushes++;
 	return fsync(fd);
+}
+
+/* A load calls this function for each commit that it does not flush. */
+int sync_file_range(int fd, off64_t at, off64_t length, unsigned int flags)
+{
+	steps++;
+	return 0;
 }
 
 /* The store calls this function instead of LMDB's. */
@@ -482,7 +489,9 @@ static void e8_a_large_snapshot_is_loaded_in_several_commits(void)
 	for (i = 0; i < 400; i++)
 		disk_put(r->store->disk, label_of(LABEL_CHANGE, i, 0), record);
 	check(!disk_save(disk_freeze(r->store->disk), fd) && !lseek(fd, 0, SEEK_SET));
-	check(!disk_load(d, fd) && !close(fd) && flushes == before + 2 && !disk_unflushed(d));
+	steps = 0;
+	check(!disk_load(d, fd) && !close(fd) && !disk_unflushed(d));
+	check(steps == 4 && flushes == before + 1);
 	for (i = 0; i < 400; i++)
 		check(!bytes_compare(disk_get(d, label_of(LABEL_CHANGE, i, 0)), record));
 }
