@@ -531,6 +531,8 @@ static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
 	struct paxos_channel_status status;
 
 	log->busy = true;
+	if (log->reader)
+		log->reader->roster_at = 0;
 	if (watch_has_ended(log->nl))
 		log_end_watch(log);
 	if (!log->nl->watch && !log_awaits_event(log))

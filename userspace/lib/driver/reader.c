@@ -548,7 +548,6 @@ int reader_step(struct reader *r)
 	const struct paxosnl_group *g = &r->st.group;
 	int rc = reader_look(r);
 
-	r->roster_at = 0;
 	if (r->wants_roster && !rc)
 		rc = reader_learn_roster(r);
 	if (!rc && r->flushed.on)
