@@ -5,9 +5,10 @@
 # *-etcd, etcd runs on the same disks, and the row is the median of three runs. NAME_run prints the
 # row NAME.
 
-# $kv_prefix is a command that starts the server. With $kv_user, that has no privileges.
+# The server has the nice value of its unit, unless another command, $kv_prefix, starts it. With
+# $kv_user, it has no privileges.
 kv_at() {
-	local priority=${kv_prefix:-}
+	local priority=${kv_prefix:-nice -n -5}
 
 	if [ -n "${kv_user:-}" ]; then
 		joined_host "$1" paxosctl -n "n$1" service allow g1 user "$kv_user" >&2 &&

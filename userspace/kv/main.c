@@ -85,8 +85,8 @@ static void shorten_slice(void)
 	if (syscall(SYS_sched_getattr, 0, &attr, sizeof(attr), 0) || attr.policy != SCHED_OTHER)
 		return;
 	attr.runtime = SLICE;
-	/* Other threads keep the usual slice, unless that would cost them their nice value. */
-	attr.flags |= attr.nice < 0 ? 0 : reset_on_fork;
+	/* Other threads get the usual slice, and no negative nice value. */
+	attr.flags |= reset_on_fork;
 	if (syscall(SYS_sched_setattr, 0, &attr, 0))
 		say("cannot shorten the scheduler's slice: %m");
 }
