@@ -136,8 +136,13 @@ static int load_cipher(struct netlink_ext_ack *extack)
 
 	if (!err || err == -ENOMEM)
 		return err;
-	paxos_extack_text(extack,
-			  "encrypt needs the kernel's module chacha20poly1305, which is missing or forbidden, as in FIPS mode");
+	if (err == -EOPNOTSUPP)
+		paxos_extack_text(extack, "encrypt needs a kernel with CONFIG_CRYPTO_AEAD2=y");
+	else if (err == -ELIBBAD)
+		paxos_extack_text(extack, "the kernel's chacha20poly1305 has failed its test");
+	else
+		paxos_extack_text(extack,
+				  "encrypt needs the kernel's module chacha20poly1305, which is missing or forbidden, as in FIPS mode");
 	return -EOPNOTSUPP;
 }
 

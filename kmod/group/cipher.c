@@ -21,7 +21,10 @@
 /* This module must load without further modules, and on a kernel that has no crypto API. */
 #define HAS_AEAD	IS_BUILTIN(CONFIG_CRYPTO_AEAD2)
 
-/* The alignment of a power of two keeps the crypto API from allocating at the end of a page. */
+/*
+ * The crypto API allocates memory if the end of a page splits a stride of the driver. The alignment
+ * of a power of two prevents that, except for jumbo datagrams with ARM's strides of several blocks.
+ */
 #define WORK_SIZE	roundup_pow_of_two(PAXOS_WIRE_LONG)
 
 /**
@@ -29,11 +32,13 @@
  * @tfm: the algorithm, which gets a new key for each message
  * @request: its request
  * @work: the message; scratch memory may be virtual, which a scatterlist cannot describe
+ * @sg: describes @work
  */
 struct cipher_cpu {
 	struct crypto_aead *tfm;
 	struct aead_request *request;
 	u8 *work;
+	struct scatterlist sg;
 };
 
 static DEFINE_PER_CPU(struct cipher_cpu, cipher_cpus);
@@ -45,20 +50,19 @@ static int run_cipher(struct cipher_cpu *c, bool encrypts, const u8 *buf, size_t
 		      const u8 *nonce, const u8 *key)
 {
 	const size_t body = paxos_cipher_body(len);
-	u8 subkey[PAXOS_KEY_LEN], iv[IV_SIZE] = { };
-	struct scatterlist sg;
+	u32 subkey[PAXOS_KEY_LEN / sizeof(u32)] __uninitialized;
+	u8 iv[IV_SIZE] = { };
 	int err;
 
 	paxos_hchacha20(subkey, key, nonce);
-	err = crypto_aead_setkey(c->tfm, subkey, sizeof(subkey));
+	err = crypto_aead_setkey(c->tfm, (const u8 *)subkey, sizeof(subkey));
 	memzero_explicit(subkey, sizeof(subkey));
 	if (err)
 		return err;
 	memcpy(iv + IV_SIZE - 8, nonce + PAXOS_CIPHER_NONCE - 8, 8);
 	memcpy(c->work, buf, len);
-	sg_init_one(&sg, c->work, len);
-	aead_request_set_crypt(c->request, &sg, &sg, encrypts ? body : body + PAXOS_WIRE_AEAD_TAG,
-			       iv);
+	aead_request_set_crypt(c->request, &c->sg, &c->sg,
+			       encrypts ? body : body + PAXOS_WIRE_AEAD_TAG, iv);
 	return encrypts ? crypto_aead_encrypt(c->request) : crypto_aead_decrypt(c->request);
 }
 
@@ -66,9 +70,11 @@ static void encrypt_message(u8 *buf, size_t len, const u8 nonce[PAXOS_CIPHER_NON
 			    const u8 key[PAXOS_KEY_LEN])
 {
 	struct cipher_cpu *c = this_cpu_ptr(&cipher_cpus);
+	const int err = run_cipher(c, true, buf, len, nonce, key);
 
+	WARN_ON_ONCE(err && err != -ENOMEM);
 	/* The caller sends the buffer in any case, so the plaintext must not stay in it. */
-	if (WARN_ON_ONCE(run_cipher(c, true, buf, len, nonce, key)))
+	if (err)
 		memset(buf + HEADER, 0, len - HEADER);
 	else
 		memcpy(buf + HEADER, c->work + HEADER, len - HEADER);
@@ -97,6 +103,7 @@ static int alloc_cpu(struct cipher_cpu *c, int node)
 	c->work = kzalloc_node(WORK_SIZE, GFP_KERNEL, node);
 	if (!c->request || !c->work)
 		return -ENOMEM;
+	sg_init_one(&c->sg, c->work, WORK_SIZE);
 	aead_request_set_callback(c->request, 0, NULL, NULL);
 	aead_request_set_ad(c->request, HEADER);
 	return 0;
@@ -163,14 +170,14 @@ const struct paxos_cipher *paxos_cipher_get(void)
  * paxos_cipher_load - load the kernel's modules for the cipher, unless that is done
  *
  * Context: process.
- * Return: 0 or a negative errno.
+ * Return: 0 or a negative errno; -EOPNOTSUPP without the crypto API, -ELIBBAD for wrong results.
  */
 int paxos_cipher_load(void)
 {
 	int err;
 
 	if (!HAS_AEAD)
-		return -ENOENT;
+		return -EOPNOTSUPP;
 	mutex_lock(&cipher_mutex);
 	err = loaded ? 0 : alloc_cpus();
 	if (err)

@@ -9,19 +9,18 @@
 #include <crypto/chacha.h>
 #include <linux/string.h>
 
-static inline void paxos_hchacha20(u8 out[32], const u8 key[32], const u8 nonce[16])
+/* @out gets the bytes of the new key. */
+static __always_inline void paxos_hchacha20(u32 out[8], const u8 key[32], const u8 nonce[16])
 {
-	u32 state[16] __uninitialized, words[8] __uninitialized;
+	u32 state[16] __uninitialized;
 
 	memcpy(state, "expand 32-byte k", 16);
 	memcpy(state + 4, key, 32);
 	memcpy(state + 12, nonce, 16);
 	le32_to_cpu_array(state, ARRAY_SIZE(state));
-	hchacha_block_generic((void *)state, words, 20);
-	cpu_to_le32_array(words, ARRAY_SIZE(words));
-	memcpy(out, words, sizeof(words));
+	hchacha_block_generic((void *)state, out, 20);
+	cpu_to_le32_array(out, 8);
 	memzero_explicit(state, sizeof(state));
-	memzero_explicit(words, sizeof(words));
 }
 
 #endif
