@@ -68,7 +68,7 @@ static void limit_connections(void)
 
 /*
  * From Linux 6.12, a thread with a short slice gets the CPU sooner when it wakes, and no more of it
- * in total. Older kernels ignore the slice. An operator's policy and nice value stay.
+ * in total. Older kernels ignore the slice. The loop keeps its policy and its nice value.
  */
 static void shorten_slice(void)
 {

@@ -201,7 +201,7 @@ static bool walk(const struct frozen *f, struct label at, disk_cb cb, void *data
 			more = cb(&at, verified(d, &at, &value), data);
 		} else {
 			more = !e->record.data || cb(&e->label, e->record, data);
-			e = layers_above(&f->edits, &e->label);
+			e = layers_next(&f->edits, e);
 		}
 		if (order <= 0)
 			in_file = move(d, cursor, MDB_NEXT, &at, &value);
@@ -353,7 +353,7 @@ void disk_write(struct disk *d)
 	const struct edit *e = layers_above(&d->sealed, &position_label);
 	struct writing w = write_begin(d);
 
-	for (; e; e = layers_above(&d->sealed, &e->label))
+	for (; e; e = layers_next(&d->sealed, e))
 		write_edit(&w, e->label, e->record);
 	write_position(&w, d->sealed_at);
 	must(d, mdb_txn_commit(w.txn));
@@ -550,7 +550,7 @@ int disk_save(struct frozen *f, int fd)
 	return saved ? 0 : -1;
 }
 
-/* The disk writes one step of a load while the next is read. The last commit flushes all. */
+/* The disk writes one step of a load while the next is read. disk_write() later flushes all. */
 static void commit_step(struct writing *w)
 {
 	struct disk *d = w->disk;

@@ -7,6 +7,8 @@
 
 struct layer {
 	struct tree edits;
+	struct edit *highest;
+	struct edit *changed;	/* the last one that was put again */
 	struct arena memory;
 	unsigned int users;	/* atomic */
 };
@@ -43,17 +45,32 @@ static struct layer *open_layer(struct layers *l)
 	return l->list[l->count - 1];
 }
 
+/* Most labels are those of new revisions, or of old ones that a compaction deletes in order. */
+static struct edit *edit_for(struct layer *layer, const struct label *at)
+{
+	const bool appends = !layer->highest || label_compare(at, &layer->highest->label) > 0;
+	struct edit *e = appends || !layer->changed ? NULL : edit_of(layer->changed->node.next);
+
+	if (!appends && (!e || label_compare(at, &e->label)))
+		e = edit_of(tree_find(&layer->edits, at));
+	if (e) {
+		layer->changed = e;
+		return e;
+	}
+	e = arena_allocate(&layer->memory, sizeof(*e));
+	e->label = *at;
+	tree_insert(&layer->edits, appends ? NULL : at, &e->node);
+	if (appends)
+		layer->highest = e;
+	return e;
+}
+
 void layers_put(struct layers *l, const struct label *at, const struct bytes *record)
 {
 	struct layer *layer = open_layer(l);
-	struct edit *e = edit_of(tree_find(&layer->edits, at));
+	struct edit *e = edit_for(layer, at);
 	uint8_t *copy = record ? arena_allocate(&layer->memory, record->length) : NULL;
 
-	if (!e) {
-		e = arena_allocate(&layer->memory, sizeof(*e));
-		e->label = *at;
-		tree_insert(&layer->edits, at, &e->node);
-	}
 	e->record = (struct bytes){ copy, record ? record->length : 0 };
 	if (e->record.length)
 		memcpy(copy, record->data, record->length);
@@ -82,6 +99,11 @@ const struct edit *layers_above(const struct layers *l, const struct label *labe
 			lowest = e;
 	}
 	return lowest;
+}
+
+const struct edit *layers_next(const struct layers *l, const struct edit *e)
+{
+	return l->count == 1 ? edit_of(e->node.next) : layers_above(l, &e->label);
 }
 
 struct layers layers_share(struct layers *l)

@@ -23,9 +23,10 @@ int label_compare(const struct label *a, const struct label *b);
 
 /* Copies the record. NULL deletes it. */
 void layers_put(struct layers *l, const struct label *at, const struct bytes *record);
-/* Both return NULL if there is no such edit. */
+/* These return NULL if there is no such edit. */
 const struct edit *layers_find(const struct layers *l, const struct label *label);
 const struct edit *layers_above(const struct layers *l, const struct label *label);
+const struct edit *layers_next(const struct layers *l, const struct edit *e);
 /* Returns the present edits, for any thread. Later ones go into a new layer. */
 struct layers layers_share(struct layers *l);
 /* Drops so many of the oldest layers. */

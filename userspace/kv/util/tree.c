@@ -82,7 +82,7 @@ static struct node *insert_below(struct tree *t, struct node *n, const void *key
 
 	if (!n)
 		return refresh(t, new);
-	if (t->compare(key, n) < 0) {
+	if (key && t->compare(key, n) < 0) {
 		new->next = n;
 		child = &n->left;
 	} else {

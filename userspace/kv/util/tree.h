@@ -23,7 +23,7 @@ struct tree {
 struct node *tree_find(const struct tree *t, const void *key);
 /* Returns the first node that is not below @key, or NULL. */
 struct node *tree_ceiling(const struct tree *t, const void *key);
-/* No node may have @key yet. */
+/* No node may have @key yet. NULL stands for a key above all others. */
 void tree_insert(struct tree *t, const void *key, struct node *node);
 /* A node must have @key. */
 void tree_remove(struct tree *t, const void *key);
