@@ -3,10 +3,10 @@
 #
 # The limits of the rows. tests/bench/run sources this file.
 
-# ROW FIGURE { <= | >= } LIMIT. ROW is a system, or SYSTEM,NODES,BYTES,OUTSTANDING, where each part
-# may be ".*". FIGURE is "cost", the instructions per commit, or a jq expression without blanks. A
-# limit holds for both CPU models. It lies a few percent from the measured figure, so that only a
-# regression fails: move it when the code gets faster.
+# ROW FIGURE { <= | >= } LIMIT. ROW is a system, or SYSTEM,NODES,BYTES,OUTSTANDING[,CPU], where each
+# part may be ".*". FIGURE is "cost", the instructions per commit, or a jq expression without blanks.
+# Without CPU, a limit holds for both models. It lies a few percent from the measured figure, so
+# that only a regression fails: move it when the code gets faster.
 limits=(
 	'paxos-volatile,3,64,1		cost <= 37500'
 	'paxos-volatile,3,64,256	cost <= 5950'
@@ -45,6 +45,8 @@ limits=(
 	'joined-idle			.memory_a_node <= 3500000'
 	'joined-idle			.process_memory_a_node <= 1300000'
 	'kv-put				cost <= 231000'
+	'secret-encrypt,3,64,1,.*avx2	cost <= 84500'
+	'secret-encrypt,3,4096,16,.*avx2	cost <= 220000'
 	'catchup			.instructions_per_instance <= 2000'
 
 	# A/B is the figure of the row A, divided by that of B.
@@ -76,6 +78,7 @@ limits=(
 	'latency-joined			.scenes.quiet.median <= 285'
 	'latency-joined			.scenes|([.[].p99]|max)/.quiet.p99 <= 1.5'
 	'latency-memory			.scenes.loops.p99/.scenes.quiet.p99 <= 1.5'
+	'secret-latency-encrypt		.scenes.loops.p99 <= 200'
 	'latency-burst			.scenes.quiet.worst <= 6500'
 	'latency-cached			.scenes.remedy.p99/.scenes.quiet.p99 <= 1.5'
 	'pause-joined			.pauses_ms|.[length/2|floor] <= 50'
@@ -117,7 +120,7 @@ figures() {
 		else
 			.[] | ([ .system, .nodes, .bytes, .outstanding, .cpu | values ] |
 				join(",")) as $name |
-			select($name | test("^\($row),")) | "\($name) \(figure)"
+			select($name | test("^\($row)(,|$)")) | "\($name) \(figure)"
 		end' "$1"
 }
 
