@@ -111,6 +111,17 @@ fill() {
 	seq -f "put filler %0${3:-300}.0f" "$2" | ctl "$1" log append "$group" - timeout 30000
 }
 
+# takes_lead HOST: for wait_for; let each other leader resign
+takes_lead() {
+	local now
+
+	now=$(leader_at "$1") || return
+	[ "$now" != "$1" ] || return 0
+	[ -z "$now" ] || ctl "$now" leader resign "$group"
+	pause 0.4
+	return 1
+}
+
 # is_trimmed HOST...
 is_trimmed() {
 	local i
