@@ -85,7 +85,7 @@ static int restore_plan(struct restore *r)
 	uint32_t i;
 
 	if (rc) {
-		note(r->ctl, "to restore on other hosts, add \"hosts FILE\" with a file from \"paxosctl cluster create\"");
+		note(r->ctl, "\"paxosctl backup verify\" lists the hosts of a backup; to restore on other hosts, add \"hosts FILE\" with a file from \"paxosctl cluster create\"");
 		return rc;
 	}
 	probe_list(r, &r->old);
@@ -293,16 +293,20 @@ static int restore_print(struct restore *r)
 static int restore_run(struct restore *r)
 {
 	struct stored *s = &r->b.group;
+	bool promotes;
 	int rc;
 
 	backup_warn(&r->b);
 	backup_fold(&r->b);
 	backup_fold_warn(&r->b);
 	rc = restore_plan(r) ? : restore_check_jump(r) ? : ctl_open(r->ctl) ? :
-	     restore_check_fold(r) ? : restore_prepare(r) ? : cluster_install(r->ctl, s);
+	     restore_check_fold(r) ? : restore_prepare(r);
+	/* The stored configuration replaces @s, and may be from an attempt to join the old group. */
+	promotes = s->joining == r->node;
+	rc = rc ? : cluster_install(r->ctl, s);
 	if (rc)
 		return rc;
-	return cluster_await(r->ctl, r->name, s->joining == r->node, r->timeout) ? :
+	return cluster_await(r->ctl, r->name, promotes, r->timeout) ? :
 	       (r->repeated ? EXIT_DONE : encrypt_adopt(r->ctl, r->name)) ? :
 	       stored_update(r->ctl, r->name) ? : restore_print(r);
 }

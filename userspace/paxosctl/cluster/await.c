@@ -172,6 +172,17 @@ static void await_snapshot(struct await *a, const struct paxosnl_group *group)
 	      fails ? "; " : "", fails ? r.text : "");
 }
 
+/*
+ * A recovered group has one voter. A node that was empty at that time keeps the role of its old
+ * configuration until the voters change, although it has no vote to get back.
+ */
+static bool is_learner(const struct await *a, const struct paxosnl_group *group)
+{
+	return group->state == PAXOS_STATE_LEARNING ||
+	       (a->flags & AWAIT_PROMOTE && group->state == PAXOS_STATE_NON_VOTING &&
+		group->voters == 1);
+}
+
 static int await_step(struct await *a)
 {
 	struct survey s = { .a = a };
@@ -199,7 +210,7 @@ static int await_step(struct await *a)
 		waits(a, "the log");
 	else if (group.state == PAXOS_STATE_VOTING && !group.why)
 		return EXIT_DONE;
-	else if (group.state != PAXOS_STATE_LEARNING)
+	else if (!is_learner(a, &group))
 		waits(a, "its vote: %s", group.why ? : paxosnl_state_name(group.state));
 	else if (!a->heard && s.silent && !group_is_removed(a->ctl->nl, &group))
 		waits(a, "an answer from%s", s.addresses);

@@ -30,7 +30,8 @@ static void group_print_missing(struct print *p, const struct paxosnl_group *gro
 {
 	uint32_t quorum = group->quorum_1 > group->quorum_2 ? group->quorum_1 : group->quorum_2;
 	const uint64_t silent = missing->silent;
-	uint32_t up = group->voters - (uint32_t)__builtin_popcountll(silent | missing->lost);
+	const uint32_t down = (uint32_t)__builtin_popcountll(silent | missing->lost);
+	const uint32_t up = group->voters > down ? group->voters - down : 0;
 
 	if (group->state != PAXOS_STATE_CONFIGURED && up >= quorum) {
 		print_break(p);
@@ -115,7 +116,7 @@ static void group_print_encryption(struct print *p, const struct paxosnl *nl,
 
 	if (p->json || !complete)
 		print_bool(p, "encrypt", "encrypt on", nl->path.encrypt);
-	print_bool(p, "encrypted", "encrypted", complete);
+	print_bool(p, "encrypted", ", traffic is encrypted", complete);
 	print_nodes(p, "encrypt-missing", "but not known to be on at node", nl->encrypt_missing);
 }
 
