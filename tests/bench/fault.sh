@@ -5,8 +5,8 @@
 # host's links have four times the rate of the writes. The log has 1 MiB, and the store over twice
 # as much. NAME_run prints the row NAME. The scenes:
 #   quiet      no fault
-#   stopped    its server is stopped for five turns of the log
-#   hung       its server hangs
+#   stopped    its server is stopped for five turns of the log, and starts again
+#   hung       its server hangs for four seconds
 #   lost       its server has lost the store
 #   backup     it saves a backup on a slow disk
 #   replaced   its disk is replaced
@@ -56,12 +56,13 @@ victim_end() {
 	done
 }
 
-victim_returns() {
+# kv_is_ready NODE
+kv_is_ready() {
 	local tries
 
 	for ((tries = 0; tries < 60; tries++)); do
 		# shellcheck disable=SC2016	# the inner shell expands it
-		victim bash -c 'exec 5<>/dev/tcp/127.0.0.1/2379 &&
+		ip netns exec "n$1" bash -c 'exec 5<>/dev/tcp/127.0.0.1/2379 &&
 			printf "GET /readyz HTTP/1.1\r\n\r\n" >&5 && read -r _ status _ <&5 &&
 			[ "$status" = 200 ]' 2>/dev/null && return
 		sleep 1
@@ -81,34 +82,32 @@ fault_replace() {
 	wait $joining
 }
 
-fault_begin() {
+fault_make() {
+	local pid
+
 	case $1 in
-	stopped) victim_end paxos-kv ;;
-	hung) kill -STOP "$(victim_pid paxos-kv)" ;;
+	stopped) victim_end paxos-kv && sleep 12 && kv_at "$victim" ;;
+	hung) pid=$(victim_pid paxos-kv) && kill -STOP "$pid" && sleep 4 && kill -CONT "$pid" ;;
 	lost) victim_end paxos-kv && rm -r "/tmp/disk.$victim/kv" && kv_at "$victim" ;;
 	backup) victim paxosctl backup save g1 /tmp/slow/backup >&2 ;;
 	replaced) fault_replace ;;
 	esac
 }
 
-fault_end() {
-	[ "$1" != stopped ] || kv_at "$victim"
-	[ "$1" != hung ] || kill -CONT "$(victim_pid paxos-kv)"
-	victim_returns
-}
-
 # The log holds 480 of these Puts.
 fault_scene() {
 	local puts=1200 client rc=0
 
-	[ "$1" != stopped ] || puts=2500
+	[ "$1" != stopped ] || puts=3300
+	[ "$1" != hung ] || puts=1700
+	joined_lead || return
 	RATE=200 WARM=20 ip netns exec n2 chrt -f 50 timeout 600 \
 		load etcd 3 1000 1 "$(count $puts 1)" 127.0.0.1 >/tmp/run &
 	client=$!
 	sleep 0.5
-	fault_begin "$1" || rc=1
+	fault_make "$1" || rc=1
 	wait $client && [ $rc = 0 ] && echo "{ \"$1\": $(</tmp/run) }" >>/tmp/scenes &&
-		fault_end "$1"
+		kv_is_ready "$victim"
 }
 
 # fault_row NAME VICTIM
@@ -122,6 +121,8 @@ fault_row() {
 		rm /tmp/joined/hosts &&
 		joined_host 2 paxosctl -n n2 cluster export g1 file /tmp/joined/hosts >&2 || rc=1
 	for i in 1 2 3; do
+		# That burst may have left a server behind.
+		sleep 2 && kv_is_ready $i || rc=1
 		[ $i = "$victim" ] || tc -n n$i qdisc change dev "to$victim" root netem \
 			delay "${link_us}us" rate 8mbit limit 100 || rc=1
 	done

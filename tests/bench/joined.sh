@@ -31,7 +31,13 @@ joined_start() {
 		sleep 1
 	done
 	sleep 2
-	# An election makes the old leader wait, so repeat it until node 1 wins.
+	joined_lead
+}
+
+# An election makes the old leader wait, so repeat it until node 1 wins.
+joined_lead() {
+	local i
+
 	for i in {1..20}; do
 		i=$(paxosctl -j -n n1 leader show g1 | jq '.[0].node')
 		[ "$i" != 1 ] || return 0

@@ -27,7 +27,7 @@ begin() {
 	on 1 kv_writer store $((TURN * 5 / 2)) $BYTES 100 $((TURN * 5 / 2))
 	wait_for 20 slowly is_trimmed "${nodes[@]}"
 	one_leader "${nodes[@]}"
-	victim=$leader others=() writers=()
+	role=$1 victim=$leader others=() writers=()
 	[ "$1" = leader ] || victim=$((leader % ${#nodes[@]} + 1))
 	tc -n br qdisc replace dev "p$victim" root tbf rate $((4 * RATE * BYTES))bps burst 64k \
 		latency 20ms
@@ -93,6 +93,7 @@ end() {
 returns_with_the_named_size() {
 	take_named_size "$victim" "${nodes[@]}"
 	wait_for 90 serves "$victim"
+	[ "$(leader_at "${others[0]}")" != "$victim" ] || fail "the host has led during its rebuild"
 }
 
 lose_store() {
@@ -120,6 +121,7 @@ returns_at_once() {
 	# The victim then needs a state, whatever it keeps of the last one.
 	before=$(field "$victim" prefix)
 	wait_for 90 slowly eval '[ "$(field "$victim" trim)" -gt "$before" ]'
+	[ "$role" != leader ] || wait_for 30 takes_lead "$victim"
 	: >"helper.$victim"
 	: >"application.$victim"
 	began=$SECONDS
@@ -127,6 +129,7 @@ returns_at_once() {
 	wait_for 90 serves "$victim"
 	note "$1: back after $((SECONDS - began)) s"
 	[ "$(grep -c '^fetches' "helper.$victim")" = 1 ]
+	[ "$(leader_at "${others[0]}")" != "$victim" ] || fail "the host has led during its rebuild"
 	state=$(sed -n 's/.*loaded the snapshot of instance //p' "application.$victim")
 	for i in "${others[@]}"; do
 		[ ! -e "disk/$i/$group.node$i/snapshot" ] ||

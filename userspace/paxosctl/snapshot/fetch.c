@@ -59,6 +59,22 @@ static void helper_check_overtaken(struct helper *h, const struct members *m)
 }
 
 /*
+ * A rebuild takes most of this node's link, and each write would wait in that queue if the node
+ * led. It may be the only candidate, so it does not resign again for a further attempt.
+ */
+static void fetch_hand_over(struct fetch *f, const struct members *m)
+{
+	struct helper *h = f->h;
+
+	if (f->t.gentle || h->resigned || f->s.blocks < 2 || m->leader != h->st.group.node ||
+	    now_ms() - h->rose_at >= ROUND || paxosnl_leader_resign(h->st.nl, h->st.name))
+		return;
+	h->resigned = true;
+	helper_event(h, "hands-over", f->s.instance);
+	helper_event_end(h);
+}
+
+/*
  * Pause a transfer. Returns true if the transfer should end.
  *
  * A transfer competes with the group for a link, a disk or a CPU. So while the group decides
@@ -73,6 +89,7 @@ static bool helper_pause(uint64_t took, void *data)
 	const uint32_t share = h->share ? : f->t.gentle ? SHARE_DEFAULT : SHARE_DEMANDED;
 
 	helper_check_overtaken(h, &m);
+	fetch_hand_over(f, &m);
 	if (!h->hurries && !group_filling(&h->st.group) && now_ms() - h->rose_at < ROUND &&
 	    !stop_asked())
 		usleep((useconds_t)MIN(took * (100 - share) / share, 1000 * PAUSE_MAX));
@@ -255,12 +272,14 @@ static int fetch_begin(struct fetch *f, bool state)
 static int fetch_receive(struct fetch *f)
 {
 	struct helper *h = f->h;
+	const struct members m = helper_members(h);
 	struct print *p = helper_event(h, "fetches", f->s.instance);
 
 	h->fetching = f->s.instance;
 	print_number(p, "node", "from node", f->source->node);
 	print_number(p, "bytes", "bytes", f->s.body);
 	helper_event_end(h);
+	fetch_hand_over(f, &m);
 	return transfer_receive(&f->t, &h->st, &f->s);
 }
 

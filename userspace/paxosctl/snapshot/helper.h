@@ -69,6 +69,7 @@ struct rebuild {
  * @demanded_at: since when the members have had no state for a rebuild, 0 = none is awaited
  * @unsaving: members that were waited for since then, and have not saved
  * @rebuild: the state that is on its way to this node
+ * @resigned: the node has given up the lead for a rebuild, and none has succeeded since then
  * @asks_at: earliest time of the next request for that snapshot
  * @highest: highest decided prefix that was seen, here or at a member
  * @rose_at: time when @highest last rose
@@ -115,6 +116,7 @@ struct helper {
 	uint64_t demanded_at;
 	uint64_t unsaving;
 	struct rebuild rebuild;
+	bool resigned;
 	uint64_t asks_at;
 	uint64_t highest;
 	uint64_t rose_at;
