@@ -2,6 +2,7 @@
 """What must exist in a group of the test "mishaps", and the checks after each step."""
 
 import json
+import re
 import time
 
 from mishaps_hosts import GROUP, Failure, Process, delete, record
@@ -10,7 +11,7 @@ LOG_SIZE = 1 << 20
 KEEP = 100
 COST = {300: 2176, 4000: 4352}      # bytes of the log for the lengths of the values
 PATIENCE = 60
-LATE = "only other hosts have"
+LATE = r"only other hosts have the entries up to instance \d+, such as node (\d+)"
 STATELESS = "state of the application"
 
 
@@ -138,11 +139,12 @@ class Group:
         if not self.has_quorum():
             return
         await_none(lambda: self.too_few_copies(self.voters, self.stopped))
-        late = [host for host in self.live if self.await_health(host)]
+        keepers = {host: self.await_health(host) for host in self.live}
         last = self.commit("show")
         for host in self.live:
-            self.check_reader(host, last, host in late, before)
-        if late == self.live:
+            self.check_reader(host, last, bool(keepers[host]), before)
+        # A learner may well have older entries than all voters.
+        if set(keepers.values()) <= {self.shown[host]["node"] for host in self.live}:
             raise Failure("each host says that only others have the oldest entries")
         for host in self.application_hosts():
             self.check_application(host, last)
@@ -172,7 +174,7 @@ class Group:
         self.removed = [host for host in self.removed if host in inside and host not in self.live]
 
     def await_health(self, host):
-        """Faults of hosts that lack the log do not count. Return whether the host began late."""
+        """Faults of hosts without the log do not count. Return a node with older entries, or 0."""
         nodes = [None] + [self.shown[other]["node"] for other in self.live]
         health = None
 
@@ -188,7 +190,8 @@ class Group:
             return texts and health
 
         await_none(faults)
-        return LATE in str(health.json["warnings"])
+        late = re.search(LATE, str(health.json["warnings"]))
+        return int(late[1]) if late else 0
 
     def commit(self, value):
         host = next(host for host in self.live if host.service)
