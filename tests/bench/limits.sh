@@ -83,6 +83,7 @@ limits=(
 	'latency-cached			.scenes.remedy.p99/.scenes.quiet.p99 <= 1.5'
 	'pause-joined			.pauses_ms|.[length/2|floor] <= 50'
 	'pause-joined			.pauses_ms|max <= 60'
+	'pause-(joined|kv)		.pauses_ms|min >= 35'	# or else the leader was not cut off
 	'pause-quick			.pauses_ms|.[length/2|floor] <= 7'
 	'latency-kv			.scenes.quiet.median <= 360'
 	'latency-kv			.scenes.loops.median <= 500'

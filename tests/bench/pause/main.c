@@ -8,7 +8,6 @@
  *
  * The program commits a value, and then runs the commands of tc in /tmp/cut.LEADER at the leader.
  */
-#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,6 +36,16 @@ const uint8_t *value_bytes(uint64_t number)
 	return value;
 }
 
+/* Wait until tc has run all earlier commands. */
+static void await_tc(FILE *tc, int answers, int leader)
+{
+	char line[256];
+
+	fprintf(tc, "qdisc show dev to%d\n", leader % NODES + 1);
+	if (fflush(tc) || read(answers, line, sizeof(line)) <= 0)
+		die("cannot cut the leader off");
+}
+
 /*
  * Returns the time of the cut, which falls at a random point between two heartbeats. tc starts
  * before that, because its start and its end take milliseconds.
@@ -46,23 +55,27 @@ static uint64_t silence(int leader)
 	char text[256];
 	FILE *cut, *tc;
 	uint64_t began;
+	int answers[2];
 	size_t length;
 
-	snprintf(text, sizeof(text), "exec tc -n n%d -batch -", leader);
+	if (pipe(answers))
+		die("cannot make a pipe");
+	snprintf(text, sizeof(text), "exec tc -n n%d -batch - >/proc/self/fd/%d", leader,
+		 answers[1]);
 	tc = popen(text, "w");
+	close(answers[1]);
 	snprintf(text, sizeof(text), "/tmp/cut.%d", leader);
 	cut = fopen(text, "r");
 	if (!tc || !cut)
 		die("cannot cut the leader off");
 	length = fread(text, 1, sizeof(text), cut);
 	fclose(cut);
+	await_tc(tc, answers[0], leader);
 	srandom((unsigned int)clock_now());
 	usleep(20000 + (useconds_t)(random() % 100000));
 	began = clock_now();
-	if (write(fileno(tc), text, length) != (ssize_t)length)
-		die("cannot cut the leader off");
-	/* tc has the same real-time priority, so it runs until it reads again. */
-	sched_yield();
+	fwrite(text, 1, length, tc);
+	await_tc(tc, answers[0], leader);
 	return began;
 }
 
