@@ -8,7 +8,7 @@
 # The server has the nice value of its unit, unless another command, $kv_prefix, starts it. With
 # $kv_user, it has no privileges.
 kv_at() {
-	local priority=${kv_prefix:-nice -n -5}
+	local priority=${kv_prefix:-nice -n -6}
 
 	if [ -n "${kv_user:-}" ]; then
 		joined_host "$1" paxosctl -n "n$1" service allow g1 user "$kv_user" >&2 &&
@@ -159,8 +159,9 @@ kv_latency_begin() {
 	disk_us=$write_us joined_prepare && latency_prepare disks && kv_start
 }
 
+# A Put waits for whole ticks of the scheduler, so the 99 % of a few hundred would jump between runs.
 kv_scene() {
-	scene "$1" ip netns exec n1 load etcd 3 64 1 "$(count 500 1)" 127.0.0.1
+	scene "$1" ip netns exec n1 load etcd 3 64 1 "$(count 2000 1)" 127.0.0.1
 }
 
 latency-kv_run() {

@@ -171,7 +171,7 @@ def loop_has_a_short_slice_and_keeps_its_nice_value():
         group[1].launch(prefix=["nice", "-n", "1"])
         wait_for(group[1].is_ready)
         pid = group[1].process.pid
-        assert re.search(r"se\.slice +: +100000\n", pathlib.Path(f"/proc/{pid}/sched").read_text())
+        assert re.search(r"se\.slice +: +300000\n", pathlib.Path(f"/proc/{pid}/sched").read_text())
         assert os.getpriority(os.PRIO_PROCESS, pid) == min(os.nice(0) + 1, 19)
 
 

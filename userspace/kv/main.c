@@ -14,7 +14,7 @@
 #include "options.h"
 
 #define SPARE_FILES	(64 + STANDING_MAX)	/* descriptors beside those of the seats */
-#define SLICE		100000			/* ns, the least that Linux allows */
+#define SLICE		300000			/* ns; below the usual slice, above a turn */
 
 static struct options options;
 static bool stopping;
