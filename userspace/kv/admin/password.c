@@ -34,7 +34,8 @@ char *password_read(const char *path, const char *prompt)
 	if (path)
 		return first_line(path);
 	if (!isatty(STDIN_FILENO))
-		die(EXIT_FAILED, "no terminal to ask for a password: name a file, see paxos-kv --help");
+		die(EXIT_FAILED,
+		    "no terminal to ask for a password: use --password-file, or --from-password-file for the source of an import");
 	typed = getpass(prompt);
 	if (!typed || !*typed)
 		die(EXIT_FAILED, "the password is empty");

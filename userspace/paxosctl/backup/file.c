@@ -305,6 +305,7 @@ void backup_print(struct print *p, const struct backup *b)
 	const time_t seconds = (time_t)(b->time / 1000000);
 	char text[32] = "";
 	struct tm tm;
+	uint32_t i;
 
 	if (gmtime_r(&seconds, &tm))
 		strftime(text, sizeof(text), "%FT%TZ", &tm);
@@ -324,6 +325,13 @@ void backup_print(struct print *p, const struct backup *b)
 	if (b->snapshot.has_state)
 		print_number(p, "state", ", bytes of the application", b->snapshot.state);
 	print_number(p, "recoveries", ", earlier recoveries", b->end.base->jumps);
+	print_break(p);
+	print_text(p, "hosts");
+	print_array_begin(p, "hosts");
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		if (b->group.member[i].node)
+			print_address(p, NULL, NULL, &b->group.member[i].address);
+	print_array_end(p);
 	print_end(p);
 	print_list_end(p);
 }

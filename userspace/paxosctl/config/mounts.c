@@ -271,7 +271,7 @@ int mount_check_lasting(struct ctl *ctl, const char *path)
 		     path);
 	else if (!is_below(real, "/dev") && mount_find(real, point) && strcmp(point, "/") &&
 		 !boot_mounts(point))
-		note(ctl, "warning: no boot mounts \"%s\", and the group cannot start without it: add it to /etc/fstab",
+		note(ctl, "warning: \"%s\" is not mounted at boot, so the group would not start then: add it to /etc/fstab",
 		     point);
 	return EXIT_DONE;
 }

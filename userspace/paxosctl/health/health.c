@@ -275,7 +275,7 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 		note(ctl, "the remedies are for real hosts: here, see \"paxosctl sandbox show\" and %s/%s/%s",
 		     sandbox_root(), sandbox_node(), SANDBOX_LOG);
 	if (*module.lacks)
-		note(ctl, "no module is installed for %s, the kernel of the next boot: see \"dkms status\"",
+		note(ctl, "warning: no module is installed for %s, the kernel of the next boot: see \"dkms status\"",
 		     module.lacks);
 	return rc;
 }
