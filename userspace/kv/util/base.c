@@ -47,7 +47,7 @@ void *allocate(size_t size)
 
 void *reallocate(void *old, size_t size)
 {
-	void *memory = realloc(old, size ? : 1);
+	void *memory = old ? realloc(old, size ? : 1) : malloc(size ? : 1);
 
 	if (!memory)
 		die(EXIT_FAILED, "no memory for %zu bytes", size);

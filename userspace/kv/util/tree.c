@@ -2,6 +2,8 @@
 /* AVL trees. */
 #include "tree.h"
 
+#define HEIGHT_MAX	92	/* of a tree with 2^64 nodes */
+
 static int height(const struct node *n)
 {
 	return n ? n->height : 0;
@@ -75,29 +77,31 @@ struct node *tree_ceiling(const struct tree *t, const void *key)
 	return found;
 }
 
-static struct node *insert_below(struct tree *t, struct node *n, const void *key, struct node *new)
-{
-	struct node **child;
-	int before;
-
-	if (!n)
-		return refresh(t, new);
-	if (key && t->compare(key, n) < 0) {
-		new->next = n;
-		child = &n->left;
-	} else {
-		new->previous = n;
-		child = &n->right;
-	}
-	before = height(*child);
-	*child = insert_below(t, *child, key, new);
-	return (*child)->height == before && !t->update ? n : balance(t, n);
-}
-
 void tree_insert(struct tree *t, const void *key, struct node *node)
 {
+	struct node **path[HEIGHT_MAX], **link = &t->root, *n;
+	size_t depth = 0;
+	int before;
+
 	*node = (struct node){ NULL };
-	t->root = insert_below(t, t->root, key, node);
+	while ((n = *link)) {
+		path[depth++] = link;
+		if (key && t->compare(key, n) < 0) {
+			node->next = n;
+			link = &n->left;
+		} else {
+			node->previous = n;
+			link = &n->right;
+		}
+	}
+	*link = refresh(t, node);
+	while (depth) {
+		link = path[--depth];
+		before = (*link)->height;
+		*link = balance(t, *link);
+		if ((*link)->height == before && !t->update)
+			break;
+	}
 	*(node->previous ? &node->previous->next : &t->first) = node;
 	if (node->next)
 		node->next->previous = node;

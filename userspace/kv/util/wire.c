@@ -25,7 +25,7 @@ struct census {
 	bool unknown;	/* some field is not in its message's type */
 };
 
-static bool varint_get(struct bytes *rest, uint64_t *number)
+static bool varint_get_long(struct bytes *rest, uint64_t *number)
 {
 	size_t i;
 
@@ -39,6 +39,15 @@ static bool varint_get(struct bytes *rest, uint64_t *number)
 		}
 	}
 	return false;
+}
+
+static inline bool varint_get(struct bytes *rest, uint64_t *number)
+{
+	if (!rest->length || *rest->data >= 0x80)
+		return varint_get_long(rest, number);
+	*number = *rest->data++;
+	rest->length--;
+	return true;
 }
 
 bool wire_next(struct bytes *rest, struct field *f)
