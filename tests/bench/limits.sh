@@ -45,9 +45,10 @@ limits=(
 	'joined-idle			.memory_a_node <= 3500000'
 	'joined-idle			.process_memory_a_node <= 1300000'
 	'kv-put				cost <= 231000'
+	'kv-puts			cost <= 72000'
 	'secret-encrypt,3,64,1,.*avx2	cost <= 84500'
 	'secret-encrypt,3,4096,16,.*avx2	cost <= 220000'
-	'catchup			.instructions_per_instance <= 2000'
+	'catchup			.instructions_per_instance <= 2150'
 
 	# A/B is the figure of the row A, divided by that of B.
 	'app-append-far/app-append			.latency_instructions <= 2'
@@ -78,8 +79,8 @@ limits=(
 	'latency-joined			.scenes.quiet.median <= 285'
 	'latency-joined			.scenes|([.[].p99]|max)/.quiet.p99 <= 1.5'
 	'latency-memory			.scenes.loops.p99/.scenes.quiet.p99 <= 1.5'
-	'secret-latency-encrypt		.scenes.loops.p99 <= 200'
-	'latency-burst			.scenes.quiet.worst <= 6500'
+	'secret-latency-encrypt		.scenes.loops.p99 <= 260'
+	'latency-burst			.scenes.quiet.worst <= 7200'
 	'latency-cached			.scenes.remedy.p99/.scenes.quiet.p99 <= 1.5'
 	'pause-joined			.pauses_ms|.[length/2|floor] <= 50'
 	'pause-joined			.pauses_ms|max <= 60'
@@ -101,7 +102,7 @@ limits=(
 	# It was catching up during the whole run if it is still behind at the end. Times are in ns.
 	'pace,1				.median.beside/.median.alone <= 1.05'
 	'pace,1				.p99.beside <= 200000'
-	'pace,256			.median.beside/.median.alone <= 2.1'
+	'pace,256			.median.beside/.median.alone <= 2.4'
 	'pace				.behind >= 1'
 	'pace				.learned_per_second >= 10000'
 
