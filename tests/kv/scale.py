@@ -15,6 +15,7 @@ from servers import Etcd, Group, cpu_ms, etcdctl_line, ports, refuses
 
 SMALL, LARGE = 200 * MIB, 1536 * MIB
 LONG = 1800
+seconds = {}    # of a rebuild, by its size
 
 
 def check_heap(start, count):
@@ -29,7 +30,7 @@ def save_snapshot(url):
 
 
 def rebuild(size):
-    """Return the CPU time of the three servers and the heap of the new one, for each byte."""
+    """Return the time, the three servers' CPU time and the new one's heap, for each byte."""
     group = Group(log_size="128M")
     # An unprivileged program may save only 1 GiB in a sandbox, which has no "service allow".
     group.line.remove("unprivileged")
@@ -49,7 +50,8 @@ def rebuild(size):
         assert group[3].said().count("loaded the snapshot") == 1
         check_heap(start, count)
         read_back(group[3], count)
-        return used / size, start.heap / size
+        seconds[size] = start.seconds
+        return start.seconds / size, used / size, start.heap / size
 
 
 def rebuild_under_writes_grows_linearly():
@@ -82,13 +84,16 @@ def rebuild_etcd(size):
         with Writers(client, Rpc(join("second").url)):
             began = time.monotonic()
             join("third")
-            ktap.note(f"{size // MIB} MiB: rebuilt in {time.monotonic() - began:.1f} s")
+            took = time.monotonic() - began
+            ktap.note(f"{size // MIB} MiB: rebuilt in {took:.1f} s")
             assert save_snapshot(first.url) > size
+    return took
 
 
-def etcd_does_the_same():
-    rebuild_etcd(SMALL)
-    rebuild_etcd(LARGE)
+def rebuild_is_timed_beside_etcd():
+    """The aim is twice etcd's time. The large store misses that, so its limit shows regressions."""
+    small, large = (seconds[size] / rebuild_etcd(size) for size in (SMALL, LARGE))
+    assert small <= 2 and large <= 3.5, (small, large)
 
 
 def full_store_is_read_back_after_a_restart():
@@ -110,5 +115,5 @@ def full_store_is_read_back_after_a_restart():
         assert "too large" in refuses(8, None, server.call, "Range", **PREFIX).text
 
 
-ktap.run([rebuild_under_writes_grows_linearly, etcd_does_the_same,
+ktap.run([rebuild_under_writes_grows_linearly, rebuild_is_timed_beside_etcd,
           full_store_is_read_back_after_a_restart])
