@@ -211,7 +211,7 @@ int store_keep_after(struct store *st, uint64_t instance, bool needed)
 			     MAX(instance, 1) + (needed ? 0 : BACKUP_BYTES));
 }
 
-/* While a later state is wanted, the snapshot is the one that has been found too old. */
+/* A request for a later state must not hold the log at this one. A transfer has its own lock. */
 static uint64_t activity_offered(const struct store *st)
 {
 	return store_state_is_wanted(st) ? 0 : store_peek(st);
@@ -221,7 +221,7 @@ static uint64_t activity_offered(const struct store *st)
 uint64_t store_kept(const struct store *st, bool *needed)
 {
 	/* In this order, a state that goes from one stage to the next shows in one of them. */
-	const uint64_t frozen = activity_lowest(st, "saving", 0);
+	const uint64_t frozen = store_save_hangs(st) ? 0 : activity_lowest(st, "saving", 0);
 	const uint64_t backup = activity_lowest(st, "saving", BACKUP_BYTES);
 	const uint64_t asked = store_is_needed(st) ? frozen ? : activity_offered(st) : 0;
 	uint64_t kept = activity_lowest(st, "needed", 0);

@@ -69,7 +69,7 @@ struct rebuild {
  * @demanded_at: since when the members have had no state for a rebuild, 0 = none is awaited
  * @unsaving: members that were waited for since then, and have not saved
  * @rebuild: the state that is on its way to this node
- * @resigned: the node has given up the lead for a rebuild, and none has succeeded since then
+ * @resigned: the node has given up the lead for a rebuild, and its application is not back yet
  * @asks_at: earliest time of the next request for that snapshot
  * @highest: highest decided prefix that was seen, here or at a member
  * @rose_at: time when @highest last rose

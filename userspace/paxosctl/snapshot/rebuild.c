@@ -71,7 +71,6 @@ static void rebuild_report(struct helper *h, uint64_t ms)
 	struct rebuilt last;
 	struct print *p;
 
-	h->resigned = h->resigned && r->lasted;
 	/* The next rebuild may succeed only because the writes have paused. */
 	if (!r->lasted && report_read_rebuilt(h->st.name, &last) &&
 	    last.log_size > h->st.group.log_size && report.time - last.time < REBUILT_LASTS)

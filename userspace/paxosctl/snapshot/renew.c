@@ -25,7 +25,7 @@ static bool helper_expects_save(struct helper *h, const struct snapshot *s)
 	if (!h->stateless && (s->durable || (s->has_state && s->instance != h->copied)) &&
 	    now_ms() - h->wants_since < ASK_OWN)
 		return true;
-	if (store_is_saving(&h->st))
+	if (store_is_saving(&h->st) && !store_save_hangs(&h->st))
 		return true;
 	lock = store_lock(&h->st, "lock", LOCK_SH | LOCK_NB);
 	if (lock >= 0)
@@ -145,6 +145,8 @@ void helper_catch_up(struct helper *h)
 		 helper_members(h).lowest <= g->prefix)
 		unlink(path);
 	h->lacked = lacks;
+	if (v.running && !passed && !lacks && !h->rebuild.began)
+		h->resigned = false;
 	if (readable && !lacks && !h->stateless && !h->wants_since) {
 		memset(h->errors, 0, sizeof(h->errors));
 		memset(h->patience, 0, sizeof(h->patience));
