@@ -182,6 +182,9 @@ static int restore_check_stored(struct restore *r, bool *stopped)
 	if (paxosnl_group_get(r->ctl->nl, r->name, &group))
 		return restore_refuse_own(r);
 	r->repeated = !rc && probe_is_restored(r, r->name, &group);
+	/* A node that has taken part in a ballot may be a learner by the operator's will. */
+	if (r->repeated && group.promised)
+		r->b.group.joining = own.joining;
 	if (r->repeated)
 		return EXIT_DONE;
 	*stopped = !rc && group.state == PAXOS_STATE_CONFIGURED &&
