@@ -26,6 +26,7 @@ int fdatasync(int fd)
 /* A load calls this function for each commit that it does not flush. */
 int sync_file_range(int fd, off64_t at, off64_t length, unsigned int flags)
 {
+	check(fd >= 0 && !at && !length && flags & SYNC_FILE_RANGE_WRITE);
 	steps++;
 	return 0;
 }
