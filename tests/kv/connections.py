@@ -52,8 +52,10 @@ def http1_takes_each_form_of_a_request():
 
 def urls_need_scheme_host_and_port():
     for url in ("localhost:1", "ftp://localhost:1", "http://localhost", "http://localhost:65536",
-                "http://localhost:1/", "http://u@localhost:1", "http://::1:1", "http://:1"):
+                "http://localhost:1/", "http://::1:1", "http://:1"):
         assert "expected http://HOST:PORT" in output(["paxos-kv", "--show", "--endpoint", url], 1)
+    said = output(["paxos-kv", "--show", "--endpoint", "http://u:secret@localhost:1"], 1)
+    assert "takes no login" in said and "secret" not in said
     for url in ("http://127.0.0.1:65535", "https://[::ffff:127.0.0.1]:1"):
         assert "refused" in output(["paxos-kv", "--show", "--endpoint", url], 3)
 

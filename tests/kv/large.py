@@ -112,7 +112,8 @@ def lose_store(group, node):
 
 def server_is_rebuilt_under_writes_from_a_slow_save():
     """The save and the load each take longer than a request may wait, and than the lease lasts."""
-    with Group(log_size="32M", start=False) as group:
+    # The rebuild takes over 32 s, and the writes fill three quarters of this log in 70 s.
+    with Group(log_size="80M", start=False) as group:
         slow = [*preload(group.dir.name, "slow.c"), f"RATE={5 * MIB}"]
         for server in group.servers:
             server.launch(prefix=slow)
