@@ -23,7 +23,7 @@ channel-saturated_run() {
 }
 
 channel-journal_run() {
-	channel_run channel-journal paxos-nodelay 64 1 1000
+	channel_run channel-journal paxos-nodelay 64 1 4000
 }
 
 channel-long-1500_run() {
@@ -100,7 +100,7 @@ app_run() {
 }
 
 app-append_run() {
-	app_run app-append 1 append 1500 1
+	app_run app-append 1 append 8000 1
 }
 
 app-append-far_run() {
