@@ -117,7 +117,7 @@ takes_lead() {
 
 	now=$(leader_at "$1") || return
 	[ "$now" != "$1" ] || return 0
-	[ -z "$now" ] || ctl "$now" leader resign "$group"
+	[ -z "$now" ] || ctl "$now" leader resign "$group" || return
 	pause 0.4
 	return 1
 }

@@ -41,7 +41,7 @@ static bool varint_get_long(struct bytes *rest, uint64_t *number)
 	return false;
 }
 
-static inline bool varint_get(struct bytes *rest, uint64_t *number)
+static bool varint_get(struct bytes *rest, uint64_t *number)
 {
 	if (!rest->length || *rest->data >= 0x80)
 		return varint_get_long(rest, number);

@@ -304,7 +304,7 @@ static int restore_run(struct restore *r)
 	backup_fold_warn(&r->b);
 	rc = restore_plan(r) ? : restore_check_jump(r) ? : ctl_open(r->ctl) ? :
 	     restore_check_fold(r) ? : restore_prepare(r);
-	/* The stored configuration replaces @s, and may be from an attempt to join the old group. */
+	/* The stored configuration replaces @s, and may be from a failed "cluster join". */
 	promotes = s->joining == r->node;
 	rc = rc ? : cluster_install(r->ctl, s);
 	if (rc)
