@@ -246,11 +246,22 @@ static bool fetch_is_stale(const struct fetch *f)
 	       f->s.instance != h->fetching && now_ms() - h->rose_at < ROUND;
 }
 
+/* The application may have lost its state since the last round. */
+static bool helper_lacks_state(struct helper *h)
+{
+	struct trim_view v;
+
+	if (h->stateless || h->lacked)
+		return true;
+	store_view(&h->st, &v, NULL);
+	return trim_is_passed(&v) && store_state_is_wanted(&h->st);
+}
+
 /* Like fetch_ask(), but let an application with durable positions save for this node. */
 static int fetch_begin(struct fetch *f, bool state)
 {
 	struct helper *h = f->h;
-	const bool lacks = h->stateless || h->lacked;
+	const bool lacks = helper_lacks_state(h);
 	int rc = fetch_ask(f, state);
 
 	if (!rc && lacks && f->s.has_state)
