@@ -24,7 +24,8 @@ begin() {
 	start_servers "${nodes[@]}"
 	await_servers "${nodes[@]}"
 	on 1 paxos-kv --set history=20
-	on 1 kv_writer store $((TURN * 5 / 2)) $BYTES 100 $((TURN * 5 / 2))
+	# A position can lag by 0.1 s, so the log must not fill from five eighths in that time.
+	on 1 kv_writer store $((TURN * 5 / 2)) $BYTES $((RATE * 3 / 2)) $((TURN * 5 / 2))
 	wait_for 20 slowly is_trimmed "${nodes[@]}"
 	one_leader "${nodes[@]}"
 	role=$1 victim=$leader others=() writers=()
@@ -135,7 +136,7 @@ returns_at_once() {
 		[ ! -e "disk/$i/$group.node$i/snapshot" ] ||
 			value instance "$(paxosctl -j snapshot show file "disk/$i/$group.node$i/snapshot")"
 	done | awk -v before="$before" '$1 > before' >saved
-	[ "$(<saved)" = "$state" ]
+	[ "$(<saved)" = "$state" ] || fail "$state is loaded, and these are saved: $(<saved)"
 }
 
 stop_for_five_turns() {
