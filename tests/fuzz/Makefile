@@ -43,7 +43,7 @@ socket := socket.c scratch.c $(O)/tool.a
 
 # These three share the unchanged library and the lower parts of the tool.
 tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup/file.c \
-	$(CTL)/service/answer.c \
+	$(wildcard $(CTL)/trim/*.c $(CTL)/peer/*.c) $(CTL)/service/answer.c \
 	$(addprefix $(CORE)/,types/digest.c types/quorum.c journal/ring.c)
 
 KV := $(top)/userspace/kv
