@@ -133,7 +133,7 @@ struct transfer_want {
  * @busy: see store_is_busy()
  * @saves: see store_save_advances(); release 0.3 does not tell
  * @service: its name
- * @has_copy: the fields below are valid; only HOLDINGS_COPY gets them, and not from release 0.3
+ * @has_copy: the fields below are valid; HOLDINGS_COPY and above get them, but not from release 0.3
  * @counts: instance of its copy, see trim_copy()
  * @live: see &trim_view.running
  * @passed: see trim_is_passed()
@@ -175,6 +175,7 @@ enum asking {
 #define HOLDINGS_QUICK		LEAST_BIAS	/* a helper of 0.2 causes -EOPNOTSUPP */
 #define HOLDINGS_COPY		(LEAST_BIAS + 1)	/* likewise; also tell of the copy */
 #define HOLDINGS_FETCH		(LEAST_BIAS + 2)	/* likewise; get a state if there is none */
+#define HOLDINGS_UNREAD		(LEAST_BIAS + 3)	/* like HOLDINGS_COPY, but verify nothing */
 
 int transfer_put(struct transfer *t, const void *bytes, size_t length);
 int transfer_put_rest(struct transfer *t, const void *bytes, size_t length, size_t sent);

@@ -43,7 +43,7 @@ static int answer_holdings(struct transfer *t, struct store *st, uint64_t how)
 	struct holdings h;
 	const int rc = holdings_read(st, how, &h) ? : transfer_put_holdings(t, &h);
 
-	if (!rc && h.has_copy)
+	if (!rc && h.has_copy && how != HOLDINGS_UNREAD)
 		holdings_verify(st);
 	return rc;
 }

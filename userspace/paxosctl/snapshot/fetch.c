@@ -136,9 +136,10 @@ static const char *helper_why(int error)
 	}
 }
 
+/* A source that verified its snapshot now would undo the pauses of the transfer. */
 static void fetch_ask_holdings(struct fetch *f)
 {
-	if (ask_one(&f->h->st, f->source, HOLDINGS_COPY, &f->has))
+	if (ask_one(&f->h->st, f->source, HOLDINGS_UNREAD, &f->has))
 		f->has = (struct holdings){ .durable = false };
 }
 

@@ -67,8 +67,8 @@ static bool holdings_is_intact(struct store *st, struct snapshot *s, bool reads)
 	return c->intact == id && now_ms() - c->ended < CHECK_LASTS;
 }
 
-/* Get the instance of the node's copy. With @slowly, a large snapshot is verified too. */
-static uint64_t holdings_copy(struct store *st, const struct trim_view *v, bool slowly)
+/* Get the instance of the node's copy. Verify its snapshot if that has at most @bytes. */
+static uint64_t holdings_copy(struct store *st, const struct trim_view *v, uint64_t bytes)
 {
 	struct snapshot s;
 	uint64_t copy;
@@ -80,7 +80,7 @@ static uint64_t holdings_copy(struct store *st, const struct trim_view *v, bool 
 	copy = trim_copy(v, s.instance, 0);
 	snapshot_close(&s);
 	if (!copy && !store_is_below(st, v->trim) && !store_find(st, &s) && s.has_state &&
-	    holdings_is_intact(st, &s, slowly || s.body <= CHECK_AT_ONCE))
+	    holdings_is_intact(st, &s, s.body <= bytes))
 		copy = trim_copy(v, 0, s.instance);
 	snapshot_close(&s);
 	return copy;
@@ -92,13 +92,16 @@ void holdings_verify(struct store *st)
 	struct trim_view v;
 
 	if (!store_is_below(st, st->group.trim) && !store_view(st, &v, NULL))
-		holdings_copy(st, &v, true);
+		holdings_copy(st, &v, UINT64_MAX);
 }
 
-static void holdings_add_copy(struct store *st, const struct trim_view *v, struct holdings *h)
+static void holdings_add_copy(struct store *st, const struct trim_view *v, uint64_t how,
+			      struct holdings *h)
 {
+	const uint64_t bytes = checks == own_checks ? UINT64_MAX : CHECK_AT_ONCE;
+
 	h->has_copy = true;
-	h->counts = holdings_copy(st, v, checks == own_checks);
+	h->counts = holdings_copy(st, v, how == HOLDINGS_UNREAD ? 0 : bytes);
 	h->live = v->running;
 	h->passed = trim_is_passed(v);
 	memcpy(h->identity, st->group.identity, sizeof(h->identity));
@@ -161,7 +164,7 @@ int holdings_read(struct store *st, uint64_t how, struct holdings *h)
 	if (!rc && how == HOLDINGS_PROVEN && h->durable)
 		holdings_prove(st, h);
 	if (!rc && how > HOLDINGS_QUICK)
-		holdings_add_copy(st, &v, h);
+		holdings_add_copy(st, &v, how, h);
 	if (h->passed && how == HOLDINGS_FETCH)
 		store_ask_save(st);
 	return rc;
