@@ -243,8 +243,9 @@ static bool fetch_is_stale(const struct fetch *f)
 {
 	const struct helper *h = f->h;
 
-	return f->has.has_copy && fetch_is_live(f) && f->s.instance < f->has.state &&
-	       f->s.instance != h->fetching && now_ms() - h->rose_at < ROUND;
+	return f->has.has_copy && fetch_is_live(f) && !f->has.down &&
+	       f->s.instance < f->has.state && f->s.instance != h->fetching &&
+	       now_ms() - h->rose_at < ROUND;
 }
 
 /* The application may have lost its state since the last round. */

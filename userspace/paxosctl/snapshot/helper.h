@@ -172,6 +172,7 @@ struct print *helper_event(struct helper *h, const char *event, uint64_t instanc
 void helper_event_end(struct helper *h);
 void helper_note_prefix(struct helper *h, uint64_t prefix);
 struct members helper_members(struct helper *h);
+bool helper_sees_work(struct helper *h);
 bool helper_is_crowded(const struct helper *h);
 bool helper_is_stuck(struct helper *h);
 bool helper_still_needs(struct helper *h);

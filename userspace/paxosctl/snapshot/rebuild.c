@@ -137,10 +137,10 @@ void rebuild_step(struct helper *h)
 	if (!r->fetched_at)
 		return;
 	now = now_ms();
-	if (store_is_saving(&h->st) || (prefix != r->prefix && prefix < r->goal))
+	if (helper_sees_work(h) || (prefix != r->prefix && prefix < r->goal))
 		r->active_at = now;
 	r->prefix = prefix;
-	if (rebuild_is_overtaken(h) && !store_is_saving(&h->st))
+	if (rebuild_is_overtaken(h) && !helper_sees_work(h))
 		rebuild_report(h, MAX(now, r->fetched_at + r->sent_at - r->began) - r->began);
 	else if (!r->lasted && prefix >= r->goal && rebuild_has_position(h))
 		rebuild_report(h, now - r->began);

@@ -25,7 +25,7 @@ static bool helper_expects_save(struct helper *h, const struct snapshot *s)
 	if (!h->stateless && (s->durable || (s->has_state && s->instance != h->copied)) &&
 	    now_ms() - h->wants_since < ASK_OWN)
 		return true;
-	if (store_is_saving(&h->st) && !store_save_hangs(&h->st))
+	if (helper_sees_work(h))
 		return true;
 	lock = store_lock(&h->st, "lock", LOCK_SH | LOCK_NB);
 	if (lock >= 0)

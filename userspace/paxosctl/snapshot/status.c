@@ -85,6 +85,12 @@ struct members helper_members(struct helper *h)
 	return m;
 }
 
+/* Is the node's application saving or loading? A save that hangs does not count. */
+bool helper_sees_work(struct helper *h)
+{
+	return store_is_saving(&h->st) && !store_save_hangs(&h->st);
+}
+
 bool helper_is_crowded(const struct helper *h)
 {
 	return h->st.group.log_used > trim_crowded(h->st.group.log_size);
