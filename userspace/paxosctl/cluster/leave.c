@@ -161,7 +161,7 @@ static int check_spare(struct ctl *ctl, const char *name)
 	rc = await_spare(ctl, &s) ? : copies_allow_deletion(ctl, name, true);
 	if (rc || !copies_matter(ctl, name))
 		return rc;
-	return copies_replenish(ctl, name, 0, false, CLUSTER_TIMEOUT, true);
+	return copies_replenish(ctl, name, 0, false, CLUSTER_TIMEOUT);
 }
 
 /*

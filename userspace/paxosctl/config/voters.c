@@ -221,8 +221,7 @@ static int change_prepare(struct change *c, struct paxosnl_group *group)
 		if (c->guards)
 			rc = copies_allow_removal(c->ctl, c->group, c->node);
 		if (!rc && matter)
-			rc = copies_replenish(c->ctl, c->group, c->node, votes, c->timeout,
-					      c->guards);
+			rc = copies_replenish(c->ctl, c->group, c->node, votes, c->timeout);
 		c->end += now_ms() - began;
 	}
 	return rc;

@@ -15,7 +15,7 @@
  * @passed: the future voters that have no state, and would fetch one
  * @silent: the future voters that are up, and have not answered
  * @enough: the future voters have enough copies
- * @durable: some node has an application with durable positions
+ * @durable: some node may have an application with durable positions
  * @source: some node can give a state
  */
 struct tally {
@@ -67,10 +67,13 @@ static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint
 	tally_add(&t, &own, m.present.nodes & 1ull << self);
 	/* A node may miss a question during its fetch. A helper of 0.2 passes nothing. */
 	t.passed |= fetch & m.present.nodes & ~sv.answered & ~(1ull << self);
-	for_each_index(i, sv.asked & ~sv.answered & m.present.nodes)
+	for_each_index(i, sv.asked & ~sv.answered)
 		t.silent |= (uint64_t)(sv.reply[i].error != -EOPNOTSUPP) << i;
 	for_each_index(i, sv.answered)
 		tally_add(&t, &sv.reply[i].has, m.present.nodes & 1ull << i);
+	/* A node that has trimmed past its application does not tell of its position. */
+	t.durable |= t.passed && t.silent;
+	t.silent &= m.present.nodes;
 	return t;
 }
 
@@ -88,14 +91,12 @@ bool copies_matter(struct ctl *ctl, const char *name)
  * @ctl: the context
  * @name: name of the group
  * @node: the node whose role is about to change, 0 = none
- * @votes: it is a voter afterwards
+ * @votes: it is a voter afterwards; that takes no copy away, so a failure is only a warning
  * @timeout: longest time in ms
- * @refuses: fail otherwise, and do not just warn
  *
  * Return: an exit code.
  */
-int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool votes, uint32_t timeout,
-		     bool refuses)
+int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool votes, uint32_t timeout)
 {
 	const uint64_t end = now_ms() + timeout;
 	struct tally t = { .passed = 0 };
@@ -123,9 +124,9 @@ int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool vote
 		poll(NULL, 0, AGAIN_MS);
 	}
 	fail("%stoo few voters of \"%s\" would have the state of the application, because node %u has not fetched it: %s%s",
-	     refuses ? "" : "warning: ", name, nodes_first(t.passed),
+	     votes ? "warning: " : "", name, nodes_first(t.passed),
 	     t.source ? "see \"paxosctl group health\" there" :
 			"start the application on a host that has the state",
-	     refuses ? " and repeat this, or add \"force\"" : "");
-	return refuses ? EXIT_REFUSED : EXIT_DONE;
+	     votes ? "" : " and repeat this, or remove the host with \"force\"");
+	return votes ? EXIT_DONE : EXIT_REFUSED;
 }

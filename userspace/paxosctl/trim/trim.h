@@ -91,8 +91,8 @@ int copies_allow_recovery(struct ctl *ctl, const char *name, bool force);
 /* enough.c */
 
 bool copies_matter(struct ctl *ctl, const char *name);
-int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool votes, uint32_t timeout,
-		     bool refuses);
+int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool votes,
+		     uint32_t timeout);
 
 /* lost.c */
 
