@@ -13,6 +13,7 @@
 #   log-short: only a warning, which userspace/tests/rebuild_test.c makes
 #   no-copy: only a warning, which "copies" makes
 #   few-copies: only a warning, which "copies" makes
+#   few-voters: only a warning, which "second-group" makes
 #   began-late: only a warning, which "renewed-hosts" makes
 
 # shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables

@@ -69,6 +69,8 @@ static const struct {
 		"run \"paxosctl group set %g encrypt on\" on each host that lacks the setting, or \"encrypt off\" on each that has it",
 	},
 	[IS_TWINS] = { "twins" },
+	[IS_FEW_VOTERS] = { "few-voters",
+		"if a restore or a join is unfinished, run its command on node %n" },
 	[IS_VOTER_SILENT] = { "voter-silent",
 		"see \"paxosctl group health %g\" on node %n, and allow UDP at the group's port; if that host is gone for good, run \"paxosctl cluster remove %g HOST\"",
 		"start the group on node %n, and allow UDP at its port; if that host is gone for good, run \"paxosctl member del %g node %n\"",

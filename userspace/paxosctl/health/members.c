@@ -79,6 +79,10 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 			    h->path.encrypt ? "on here, but off" : "off here, but on");
 	if (votes)
 		check_voter(s, member);
+	/* A host is a learner until it has run its "backup restore" or "cluster join". */
+	else if (silent && h->stored && h->st.group.voters < 3)
+		found_warning(h, IS_FEW_VOTERS, node,
+			      "the group cannot do without any voter, and has no message from learner node");
 	return 0;
 }
 
