@@ -618,7 +618,7 @@ static void missing_permission_says_what_to_grant(void)
 	place = OTHER_NODE;
 	refused(reopen(), EPERM, "another network namespace");
 	service_stop();
-	refused(reopen(), EPERM, "paxosd must run");
+	refused(reopen(), EPERM, "paxosd must run; for reading,");
 	place = CONTAINER;
 	refused(reopen(), ENOENT, "no service answers");
 }

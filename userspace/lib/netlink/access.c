@@ -188,8 +188,8 @@ static int access_unanswered(struct paxosnl *nl, int error)
 				     "no such group, or the node of the sandbox is stopped");
 	if (a->local_id)
 		return access_refuse(nl, -EPERM,
-				     "no permission: the process needs CAP_NET_ADMIN, or the service paxosd must run and "
-				     GRANT, a->name);
+				     "no permission: the process needs CAP_NET_ADMIN, or the service paxosd must run; "
+				     GRANT_EITHER, a->name, a->name);
 	return access_refuse(nl, -ENOENT, "no such group%s, and no service answers at %s/%s",
 			     a->socket ? "" : " in this network namespace", root, a->name);
 }
