@@ -80,7 +80,7 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 	if (votes)
 		check_voter(s, member);
 	/* A host is a learner until it has run its "backup restore" or "cluster join". */
-	else if (silent && h->stored && h->st.group.voters < 3)
+	else if (silent && !h->st.nl->member_leaves && h->stored && h->st.group.voters < 3)
 		found_warning(h, IS_FEW_VOTERS, node,
 			      "the group cannot do without any voter, and has no message from learner node");
 	return 0;
