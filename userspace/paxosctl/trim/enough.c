@@ -72,7 +72,7 @@ static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint
 	for_each_index(i, sv.answered)
 		tally_add(&t, &sv.reply[i].has, m.present.nodes & 1ull << i);
 	/* A node that has trimmed past its application does not tell of its position. */
-	t.durable |= t.passed && t.silent;
+	t.durable |= t.passed && (t.silent || sv.voters & ~sv.up);
 	t.silent &= m.present.nodes;
 	return t;
 }
@@ -99,6 +99,7 @@ bool copies_matter(struct ctl *ctl, const char *name)
 int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool votes, uint32_t timeout)
 {
 	const uint64_t end = now_ms() + timeout;
+	char advice[PAXOS_NAME_MAX + 80] = " and repeat this, or add \"force\"";
 	struct tally t = { .passed = 0 };
 	struct store st;
 	bool first;
@@ -123,10 +124,15 @@ int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool vote
 			     nodes_first(t.passed));
 		poll(NULL, 0, AGAIN_MS);
 	}
+	/* A demotion and "group sync" have no such option. */
+	if (node)
+		snprintf(advice, sizeof(advice),
+			 " and repeat this, or run \"paxosctl member del %s node %u force\"", name,
+			 node);
 	fail("%stoo few voters of \"%s\" would have the state of the application, because node %u has not fetched it: %s%s",
 	     votes ? "warning: " : "", name, nodes_first(t.passed),
 	     t.source ? "see \"paxosctl group health\" there" :
 			"start the application on a host that has the state",
-	     votes ? "" : " and repeat this, or remove the host with \"force\"");
+	     votes ? "" : advice);
 	return votes ? EXIT_DONE : EXIT_REFUSED;
 }
