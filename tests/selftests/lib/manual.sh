@@ -59,9 +59,9 @@ shows() {
 
 # launch HOST USER COMMAND: in the background; $! is also its process group
 launch() {
-	local enter
+	local enter=()
 
-	enter "$1" "$2"
+	[ -n "${outside:-}" ] || enter "$1" "$2"
 	PATH=/usr/local/bin:$PATH timeout 60 "${enter[@]}" bash -eo pipefail -c "$3" </dev/null &
 }
 
@@ -107,7 +107,7 @@ is_right() {
 # twice HOST USER COMMAND [OUTPUT...]: $repeated says that the command has run before
 twice() {
 	local host=$1 user=$2 command=$3 output=("${@:4}") turn rc other
-	local again='' refusal='' stays='' proof='' before='' after='' beside=''
+	local again='' refusal='' stays='' proof='' before='' after='' beside='' outside=''
 
 	rule
 	if [ -n "$beside" ]; then
