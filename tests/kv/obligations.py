@@ -3,6 +3,7 @@
 
 import collections
 import concurrent.futures
+import json
 import os
 import pathlib
 import random
@@ -640,6 +641,12 @@ def position_file(group):
     return pathlib.Path(group.variables["PAXOS_SANDBOX"], "demo.node1", "durable")
 
 
+def durable_position(group):
+    if not position_file(group).exists():
+        return 0
+    return json.loads(group.ctl(1, "-j", "snapshot", "show", "demo").stdout)[0]["durable"]
+
+
 def e17_trimmed_file_resumes_only_in_its_own_log():
     with Group(1) as other:
         for _ in range(4):
@@ -697,12 +704,13 @@ def e17_no_put_waits_for_a_flush_until_too_much_is_unflushed():
         hang, library = server.data.with_name("hang"), server.data.with_name("hang.so")
         subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-o", library, "-"], input=HANGING_FLUSH,
                        check=True)
-        server.launch(prefix=["env", f"LD_PRELOAD={library}", f"HANG={hang}"])
+        server.launch(prefix=["env", f"LD_PRELOAD={library}", f"HANG={hang}",
+                              "ASAN_OPTIONS=verify_asan_link_order=0"])
         wait_for(server.is_ready)
         health = server.rpc.channel.unary_stream("/grpc.health.v1.Health/Watch")(b"", 300)
         assert next(health) == b"\x08\x01"
         hang.touch()
-        count = 0
+        count, flushed = 0, group.prefix(1)
         while "not flushed" not in server.said():
             assert count < 70
             server.call("Put", key=b"%d" % count, value=bytes(1 << 20))
@@ -713,7 +721,9 @@ def e17_no_put_waits_for_a_flush_until_too_much_is_unflushed():
         group.ctl(1, "log", "append", "demo", "topic", "kv", "-", input=b"waits\n")
         time.sleep(0.5)
         assert Gateway(server.url).call("Status")["raftIndex"] == applied
+        assert durable_position(group) <= flushed
         hang.unlink()
+        wait_for(lambda: durable_position(group) > flushed)
         wait_for(server.is_ready)
         assert server.call("Range", count_only=True, **ALL)["count"] == count
         assert server.call("Status")["raftIndex"] > applied
