@@ -27,7 +27,7 @@ static int lock_bytes(int fd, short type, off64_t start, off64_t length)
 static int slot_claim(struct store *st, struct condition_slot *slot)
 {
 	char path[PATH_MAX];
-	int fd, rc;
+	int fd, rc = -EAGAIN;
 
 	/* This makes the directory and the file. */
 	fd = store_lock(st, CONDITIONS, LOCK_UN);
