@@ -555,6 +555,9 @@ void history_receive(struct sim *sim, struct sim_node *node, const struct paxos_
 
 	if (!is_new(node, header, msg))
 		return;
+	/* P43 */
+	if (node->core.config.encrypt && !header->encrypted && msg->type != PAXOS_WIRE_FEATURES)
+		return;
 	if (!header->sender || header->sender > sim->n_nodes || header->sender == node->id)
 		return;
 	reports = is_reporter(w, header, msg->type);
