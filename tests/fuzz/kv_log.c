@@ -226,6 +226,16 @@ enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_hea
 	return PAXOSNL_OK;
 }
 
+enum paxosnl_status paxosnl_log_alive(struct paxosnl_log *log)
+{
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_set_size(struct paxosnl_log *log, uint64_t bytes, int fd)
+{
+	return PAXOSNL_OK;
+}
+
 uint64_t paxosnl_log_lineage(const struct paxosnl_log *log)
 {
 	return 1;

@@ -77,6 +77,18 @@ struct paxos_access_request {
 };
 
 /**
+ * struct paxos_access_vitals - takes the place of the identity in PAXOS_ACCESS_REPORT; 0 = not told
+ * @size: bytes of the application's state
+ * @device: the low 32 bits of st_dev of its files
+ * @silence: 1 + the ms since its last sign of life
+ */
+struct paxos_access_vitals {
+	uint64_t size;
+	uint32_t device;
+	uint32_t silence;
+};
+
+/**
  * struct paxos_access_reply - the answer to a request
  * @error: positive errno, 0 = success; EUSERS = the user has too many connections
  * @refused: the kernel or the service has refused the request, see paxosnl_refused()

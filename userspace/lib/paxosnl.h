@@ -624,6 +624,33 @@ enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_hea
 				       const char *text, const char *remedy);
 
 /**
+ * paxosnl_log_alive - give a sign of life, as to a watchdog
+ * @log: the handle of an application with "save"
+ *
+ * After the first call, the application counts as hung whenever it has made none for 20 seconds.
+ * "paxosctl group health" then fails, and the members do not rely on this host's state. So call
+ * this about once a second, unless a thread of the application waits for its disk. A long callback,
+ * such as "load", calls it whenever it has got further. A call costs little, and does not wait for
+ * the service. A service before 0.5 ignores it.
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_alive(struct paxosnl_log *log);
+
+/**
+ * paxosnl_log_set_size - tell the size of the application's state
+ * @log: the handle of an application with "save"
+ * @bytes: about as many as "save" would write now, 0 = not known
+ * @fd: any descriptor on the file system that has the application's files, or -1; it is not kept
+ *
+ * "paxosctl group health" then warns if the disk or the log is too small for a save or a rebuild.
+ * The call only notes the numbers, and a callback may make it. A service before 0.5 ignores them.
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_set_size(struct paxosnl_log *log, uint64_t bytes, int fd);
+
+/**
  * paxosnl_log_sync - block until the application has the latest state
  * @log: the handle
  *

@@ -209,6 +209,11 @@ struct position files_position(void)
 	return committed;
 }
 
+int files_directory(void)
+{
+	return directory;
+}
+
 static void move_aside(void)
 {
 	char *path = text_of("%s", paths[OLD]);

@@ -373,6 +373,7 @@ void group_tick(void)
 	if (paxosnl_log_stalled(server.log))
 		group_complain(paxosnl_log_stalled(server.log));
 	report_alarm();
+	paxosnl_log_set_size(server.log, (uint64_t)store_used(server.store), files_directory());
 	report_health(group_trouble(), false);
 	if (server.caught_up)
 		retire_removed();

@@ -94,6 +94,7 @@ void commit_now(struct position at);
 void files_open(void);
 void files_close(void);
 struct position files_position(void);
+int files_directory(void);
 /* Like disk_write() and disk_settle(). */
 void files_write(void);
 void files_settle(struct position at);

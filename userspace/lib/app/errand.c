@@ -160,7 +160,7 @@ enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_
 	       log_finish(log, PAXOSNL_OK, &wait, receipt);
 }
 
-static enum paxosnl_status log_may_save(struct paxosnl_log *log)
+enum paxosnl_status log_may_save(struct paxosnl_log *log)
 {
 	if (log->reader && reader_saves(log->reader))
 		return PAXOSNL_OK;

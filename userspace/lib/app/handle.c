@@ -922,6 +922,8 @@ enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instan
 		return log_return(log, &log->last);
 	}
 	r->flushed.on = true;
+	r->loading = report_loading;
+	r->handle = log;
 	r->flushed.instance = MAX(r->flushed.instance, instance);
 	/* The reader that is calling "apply" or "load" stores the position afterwards. */
 	if (!log->busy) {

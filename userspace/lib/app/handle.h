@@ -162,12 +162,14 @@ void commands_free(struct paxosnl_log *log);
 
 /* errand.c */
 
+enum paxosnl_status log_may_save(struct paxosnl_log *log);
 void errands_step(struct paxosnl_log *log);
 void errands_free(struct paxosnl_log *log);
 
 /* report.c */
 
 int report_step(struct paxosnl_log *log);
+void report_loading(void *handle, bool advances);
 void report_free(struct paxosnl_log *log);
 
 /* lock.c */

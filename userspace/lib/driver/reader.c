@@ -272,6 +272,21 @@ static int reader_replace(struct reader *r, struct snapshot *s)
 	return r->service.load(s->fd, r->data) ? -ECANCELED : 0;
 }
 
+static void reader_tell_loading(struct reader *r, bool advances)
+{
+	if (r->loading)
+		r->loading(r->handle, advances);
+}
+
+static void reader_progress_cb(void *reader)
+{
+	struct reader *r = reader;
+
+	reader_tell_loading(r, true);
+	if (r->progress)
+		r->progress(r->data);
+}
+
 /*
  * The host's service may end while it sends a snapshot. So get the whole snapshot before anything
  * is replaced. After most other errors the reader is broken.
@@ -282,9 +297,11 @@ static int reader_load_state(struct reader *r, struct snapshot *s)
 	struct snapshot copy = *s;
 
 	if (!rc && (r->service.load || s->remote)) {
-		s->progress = r->progress;
-		s->data = r->data;
+		s->progress = reader_progress_cb;
+		s->data = r;
+		reader_tell_loading(r, true);
 		rc = spool_copy(r->st.dir, s, &copy);
+		reader_tell_loading(r, false);
 		if (rc && !s->error)
 			return spool_error(r->st.nl, rc);
 	}

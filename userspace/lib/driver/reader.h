@@ -82,6 +82,9 @@ struct lineage {
  * @lineage: identifies the log for @service
  * @paused: the application gets no entries and no snapshot
  * @progress: see paxosnl_log_set_progress()
+ * @loading: tells the node that a load advances, or that the reader cannot see if it does; or NULL
+ * @handle: passed to @loading
+ * @size: see paxosnl_log_set_size()
  * @save_at: the reader begins no save by itself before this time, in microseconds
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
@@ -116,6 +119,9 @@ struct reader {
 	struct lineage lineage;
 	bool paused;
 	paxosnl_progress_cb progress;
+	void (*loading)(void *handle, bool advances);
+	void *handle;
+	uint64_t size;
 	uint64_t save_at;
 	uint64_t target;
 	bool begun;

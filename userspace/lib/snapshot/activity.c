@@ -12,8 +12,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "condition.h"
 #include "netlink/nl.h"
-#include "snapshot.h"
 
 /* "saving" has the time of a save's last progress at this offset. It counts for so many us. */
 #define PROGRESS_AT	8
@@ -77,18 +77,19 @@ void store_end_saving(int fd)
 	store_unlock(fd);
 }
 
-bool store_is_saving(struct store *st)
+static bool activity_is_flocked(const struct store *st)
 {
-	bool saving;
-	int fd;
+	const int fd = activity_open(st, "saving");
+	const bool locked = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB);
 
-	if (nl_mode(st->nl)->served)
-		return remote_is_saving(st);
-	fd = activity_open(st, "saving");
-	saving = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB);
 	if (fd >= 0)
 		store_unlock(fd);
-	return saving;
+	return locked;
+}
+
+bool store_is_saving(struct store *st)
+{
+	return nl_mode(st->nl)->served ? remote_is_saving(st) : activity_is_flocked(st);
 }
 
 /*
@@ -111,10 +112,10 @@ int store_keep_running(struct store *st, int *fd)
 	return rc;
 }
 
-/* An application with the library of 0.3 does not show that. */
+/* An application with the library of 0.3 does not show that. One that hangs does not count. */
 bool store_is_running(const struct store *st)
 {
-	return !activity_find(st, "saving", 0, 1);
+	return !activity_find(st, "saving", 0, 1) && !store_hung_for(st);
 }
 
 static void activity_write_progress(const struct store *st, uint64_t time)
@@ -199,6 +200,14 @@ bool store_save_hangs(const struct store *st)
 	const uint64_t last = store_saving_from(st) ? activity_read_progress(st) : 0;
 
 	return last && nl_now() - last >= PROGRESS_STALLS;
+}
+
+/* Get the time at which the present save or load last got further, 0 = it does not tell. */
+uint64_t store_progress_time(const struct store *st)
+{
+	if (store_saving_from(st))
+		return activity_read_progress(st);
+	return activity_is_flocked(st) ? store_vitals(st).alive_at : 0;
 }
 
 /*

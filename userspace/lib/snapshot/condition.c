@@ -3,6 +3,9 @@
  * The file "conditions" has a slot for each application that tells "group health" how it does. The
  * application locks the slot's first byte to own it, and then the byte 1 + its level. So a report
  * ends with its process, and the level shows also if a full disk takes no text.
+ *
+ * The vitals follow the slots, and count if the last byte of their slot is 1. Release 0.4 ignores
+ * that byte and writes 0 there, so its applications do not inherit the vitals of a predecessor.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -16,6 +19,8 @@
 
 #define CONDITIONS	"conditions"
 #define SLOT		((off64_t)sizeof(struct condition_text))
+#define VITALS_AT(i)	(CONDITIONS_MAX * SLOT + (i) * (off64_t)sizeof(struct vitals))
+#define HUNG_AFTER	20000000	/* microseconds without a sign of life */
 
 static int lock_bytes(int fd, short type, off64_t start, off64_t length)
 {
@@ -53,13 +58,28 @@ static int slot_claim(struct store *st, struct condition_slot *slot)
 	return store_error(st, rc, "lock", CONDITIONS);
 }
 
+static bool vitals_are_told(const struct vitals *v)
+{
+	return v->alive_at || v->size;
+}
+
+static int slot_write(const struct condition_slot *slot, const struct condition *c)
+{
+	const bool told = vitals_are_told(&c->vitals);
+	const int rc = !told ? 0 : snapshot_write_at(slot->fd, &c->vitals, sizeof(c->vitals),
+						     (uint64_t)VITALS_AT(slot->index));
+	struct condition_text says = c->says;
+
+	says.remedy[PAXOSNL_REPORT_MAX] = told && !rc;
+	return snapshot_write_at(slot->fd, &says, sizeof(says), slot->index * sizeof(says)) ? : rc;
+}
+
 /* The new level is locked before the old one is unlocked, so a reader always finds one. */
 static int slot_fill(struct store *st, struct condition_slot *slot, const struct condition *c)
 {
 	const off64_t start = slot->index * SLOT;
-	const int unwritten = snapshot_write_at(slot->fd, &c->says, sizeof(c->says),
-						(uint64_t)start);
-	const int rc = lock_bytes(slot->fd, F_WRLCK, start + 1 + c->level, 1);
+	const int unwritten = slot_write(slot, c);
+	const int rc = lock_bytes(slot->fd, F_WRLCK, start + 1 + (off64_t)c->level, 1);
 	uint32_t level;
 
 	if (rc)
@@ -106,12 +126,18 @@ static bool slot_read(int fd, unsigned int index, struct condition *c)
 	return c->level < CONDITION_LEVELS;
 }
 
+static int conditions_open(const struct store *st)
+{
+	char path[PATH_MAX];
+
+	return open(store_path(st, CONDITIONS, path),
+		    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+}
+
 /* Returns the number of conditions, -ENOENT if no application has ever reported, or an error. */
 int store_find_conditions(const struct store *st, struct condition all[CONDITIONS_MAX])
 {
-	char path[PATH_MAX];
-	const int fd = open(store_path(st, CONDITIONS, path),
-			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	const int fd = conditions_open(st);
 	unsigned int index;
 	int count = 0;
 
@@ -121,4 +147,47 @@ int store_find_conditions(const struct store *st, struct condition all[CONDITION
 		count += slot_read(fd, index, &all[count]);
 	close(fd);
 	return count;
+}
+
+static bool slot_read_vitals(int fd, unsigned int index, struct vitals *v)
+{
+	char valid;
+
+	return pread64(fd, &valid, 1, (index + 1) * SLOT - 1) == 1 && valid == 1 &&
+	       pread64(fd, v, sizeof(*v), VITALS_AT(index)) == sizeof(*v);
+}
+
+/* Of an application that has ended, the size counts for as long as its position does. */
+struct vitals store_vitals(const struct store *st)
+{
+	const int fd = conditions_open(st);
+	struct vitals found = { 0 }, v;
+	unsigned int index;
+	struct condition c;
+
+	if (fd < 0)
+		return found;
+	for (index = 0; index < CONDITIONS_MAX; index++) {
+		/* In this order, because a new owner writes before it locks its level. */
+		const bool owned = slot_read(fd, index, &c);
+
+		if (!slot_read_vitals(fd, index, &v))
+			continue;
+		if (owned) {
+			found = v;
+			break;
+		}
+		if (!found.size && store_has_position(st))
+			found = (struct vitals){ .size = v.size, .device = v.device };
+	}
+	close(fd);
+	return found;
+}
+
+/* Get the microseconds for which the application has hung, 0 = it is not known to hang. */
+uint64_t store_hung_for(const struct store *st)
+{
+	const uint64_t last = store_vitals(st).alive_at, now = nl_now();
+
+	return last && now >= last + HUNG_AFTER ? now - last : 0;
 }

@@ -14,9 +14,17 @@ struct condition_text {
 	char remedy[PAXOSNL_REPORT_MAX + 1];
 };
 
+/* What the application with the node's state tells beside its report. 0 = it has not told. */
+struct vitals {
+	uint64_t alive_at;	/* nl_now() of its last sign of life */
+	uint64_t size;		/* of its state, in bytes */
+	uint64_t device;	/* the low 32 bits of st_dev of its files */
+};
+
 struct condition {
-	uint32_t level;		/* enum paxosnl_health */
+	uint64_t level;		/* enum paxosnl_health */
 	struct condition_text says;
+	struct vitals vitals;
 };
 
 /**
@@ -35,5 +43,7 @@ struct condition_slot {
 
 int store_show_condition(struct store *st, struct condition_slot *slot, const struct condition *c);
 int store_find_conditions(const struct store *st, struct condition all[CONDITIONS_MAX]);
+struct vitals store_vitals(const struct store *st);
+uint64_t store_hung_for(const struct store *st);
 
 #endif /* PAXOSNL_CONDITION_H */

@@ -12,6 +12,7 @@
 
 #include <linux/paxos_snapshot.h>
 
+#include "logic/room.h"
 #include "logic/session.h"
 #include "logic/trim.h"
 
@@ -232,6 +233,7 @@ uint64_t store_saving_from(const struct store *st);
 void store_note_progress(const struct store *st);
 uint64_t store_save_advances(const struct store *st);
 bool store_save_hangs(const struct store *st);
+uint64_t store_progress_time(const struct store *st);
 int store_keep_after(struct store *st, uint64_t instance, bool needed);
 uint64_t store_kept(const struct store *st, bool *needed);
 void store_heed_saves(int lock);
@@ -276,6 +278,13 @@ void store_note_copy(const struct store *st, uint64_t instance);
 bool store_is_copy(struct store *st);
 void store_note_skipped(const struct store *st, uint64_t instance);
 uint64_t store_skipped(const struct store *st);
+
+/* space.c */
+
+uint64_t store_snapshot_size(const struct store *st);
+uint64_t store_state_size(const struct store *st);
+struct room store_room(const struct store *st);
+uint64_t store_lacks_room(const struct store *st, uint64_t bytes);
 
 /* view.c */
 

@@ -134,6 +134,7 @@ bool found_address_gone(struct health *h, const struct paxosnl_address *local,
 void check_drops(struct health *h);
 void check_tcp(struct health *h);
 void check_state(struct health *h);
+void check_room(struct health *h);
 void check_rebuild(struct health *h);
 void check_applications(struct health *h);
 void check_service(struct health *h);

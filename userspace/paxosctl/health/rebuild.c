@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/stat.h>
 
 #include "check.h"
 
@@ -18,8 +17,6 @@
 #define REBUILD_RATE	20000
 
 #define RAISE		"run \"paxosctl group set %s log-size %" PRIu64 "M\" on each host"
-
-#define KV_STORE	"/var/lib/paxos-kv/%s/store.mdb"
 
 /* Get the bytes of the log that were recently filled in a ms, 0 = not known. */
 static double write_rate(const struct health *h)
@@ -47,13 +44,6 @@ static double write_rate(const struct health *h)
 	       (double)(g->prefix - last.at[0].prefix) / (double)(now - last.at[0].time);
 }
 
-static uint64_t file_size(const char *path)
-{
-	struct stat file;
-
-	return stat(path, &file) ? 0 : (uint64_t)file.st_size;
-}
-
 /* A slow link or disk shows only in a real rebuild. That of a much smaller state tells little. */
 static uint64_t rebuild_time(uint64_t state, const struct rebuilt *last)
 {
@@ -62,19 +52,16 @@ static uint64_t rebuild_time(uint64_t state, const struct rebuilt *last)
 	return (uint64_t)((double)last->ms * (double)MAX(state, last->bytes) / (double)last->bytes);
 }
 
-/* A position tells no size. The last save does, and so does the file of the unit paxos-kv@. */
 void check_rebuild(struct health *h)
 {
 	const uint64_t log_size = h->st.group.log_size;
 	struct rebuilt last;
-	char path[PATH_MAX];
 	uint64_t state, ms;
 	double needed = 0;
 
 	if (!report_read_rebuilt(h->name, &last))
 		last = (struct rebuilt){ .time = 0 };
-	snprintf(path, sizeof(path), KV_STORE, h->name);
-	state = file_size(path) ? : file_size(store_path(&h->st, "snapshot", path));
+	state = store_state_size(&h->st);
 	ms = rebuild_time(state, &last);
 	/* A rebuild may use three quarters of the log. */
 	if (store_has_position(&h->st))

@@ -4,14 +4,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <sys/statvfs.h>
 
 #include "check.h"
 #include "trim/trim.h"
-
-/* ext4 counts up to this many bytes as free, but does not let even root use them. */
-#define WITHHELD	(16 * 1024 * 1024)
 
 #define MIB		(1024 * 1024)
 
@@ -79,27 +74,6 @@ static void explain_late_trim(struct health *h, struct finding *f)
 		snprintf(f->text + used, sizeof(f->text) - used, ": %s",
 			 plan_explain(&h->st, &v, &s, &plan));
 	snapshot_close(&s);
-}
-
-/* A trim writes a new snapshot beside the old one, and the sessions. */
-static void check_room(struct health *h)
-{
-	struct stat snapshot = { .st_size = 0 };
-	char path[PATH_MAX];
-	struct statvfs fs;
-	uint64_t needed;
-
-	if (h->st.group.trim_policy <= PAXOS_TRIM_MANUAL || statvfs(h->st.dir, &fs) || !fs.f_blocks)
-		return;
-	stat(store_path(&h->st, "snapshot", path), &snapshot);
-	needed = (uint64_t)snapshot.st_size + SNAPSHOT_BLOCK;
-	if (fs.f_flag & ST_RDONLY)
-		found_fault(h, IS_NO_ROOM, 0, "the next trim cannot write to %s: it is read-only",
-			    h->st.dir);
-	else if ((uint64_t)fs.f_bavail * fs.f_frsize < needed &&
-		 (uint64_t)fs.f_bfree * fs.f_frsize < needed + WITHHELD)
-		found_fault(h, IS_NO_ROOM, 0, "the next trim needs %" PRIu64 " free bytes in %s",
-			    needed, h->st.dir);
 }
 
 /* Returns true if the node has trimmed past its application, and may stay without a state. */

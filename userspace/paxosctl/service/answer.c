@@ -371,27 +371,43 @@ static int answer_running(struct peer *p)
 	return 0;
 }
 
-static int peer_show_condition(struct peer *p, struct condition_slot *slot)
+/* The peer's clock may be that of another time namespace, so it tells an age. */
+static int peer_take_condition(struct peer *p, struct condition *c)
 {
-	struct condition c = { (uint32_t)p->request.instance };
+	const uint64_t now = nl_now();
+	struct paxos_access_vitals v;
 
 	if (p->request.op != PAXOS_ACCESS_REPORT || p->request.instance >= CONDITION_LEVELS)
 		return nl_error(p->st.nl, -EINVAL, "invalid report");
-	memcpy(&c.says, p->request.label, sizeof(c.says));
-	return store_init(&p->st, p->st.nl, p->st.name) ? : store_show_condition(&p->st, slot, &c);
+	memcpy(&v, p->request.identity, sizeof(v));
+	*c = (struct condition){ p->request.instance, .vitals = { 0, v.size, v.device } };
+	memcpy(&c->says, p->request.label, sizeof(c->says));
+	if (v.silence)
+		c->vitals.alive_at = now - MIN(now - 1, v.silence * 1000ull);
+	return 0;
+}
+
+static int peer_show_condition(struct peer *p, struct condition_slot *slot,
+			       const struct condition *c)
+{
+	return store_init(&p->st, p->st.nl, p->st.name) ? : store_show_condition(&p->st, slot, c);
 }
 
 /* Each further request on the connection replaces the report, and gets no reply. */
 static int answer_report(struct peer *p)
 {
 	struct condition_slot slot = { .fd = -1 };
-	int rc = peer_show_condition(p, &slot);
-	bool goes_on = !rc && peer_accept(p, 0);
+	struct condition c;
+	int rc = peer_take_condition(p, &c) ? : peer_show_condition(p, &slot, &c);
+	const bool accepted = !rc && peer_accept(p, 0);
 
-	while (goes_on && !rc) {
-		if (poll(&(struct pollfd){ p->fd, POLLIN }, 1, RUNNING_LOOK) > 0)
-			goes_on = !peer_receive(p, &p->request, sizeof(p->request));
-		rc = goes_on ? peer_show_condition(p, &slot) : 0;
+	while (accepted && !rc) {
+		if (poll(&(struct pollfd){ p->fd, POLLIN }, 1, RUNNING_LOOK) > 0) {
+			if (peer_receive(p, &p->request, sizeof(p->request)))
+				break;
+			rc = peer_take_condition(p, &c);
+		}
+		rc = rc ? : peer_show_condition(p, &slot, &c);
 	}
 	store_end_saving(slot.fd);
 	return rc;

@@ -74,6 +74,12 @@ class AsyncLog:
     async def report(self, health: Health, text: str = '', remedy: str = '') -> None:
         await wrap_future(self._handle.report(health, text, remedy))
 
+    async def alive(self) -> None:
+        await wrap_future(self._handle.alive())
+
+    async def set_size(self, size: int, fd: int | None = None) -> None:
+        await wrap_future(self._handle.set_size(size, fd))
+
     async def save(self) -> int:
         return await wrap_future(self._handle.save())
 

@@ -97,6 +97,14 @@ class Log:
         """Let "group health" show this until the next report or close(). apply() may call it."""
         self._handle.report(health, text, remedy).result()
 
+    def alive(self) -> None:
+        """Give a sign of life. After the first, 20 s without one are a hang. load() may call it."""
+        self._handle.alive().result()
+
+    def set_size(self, size: int, fd: int | None = None) -> None:
+        """Tell how many bytes save() would write. fd is on the file system that has the state."""
+        self._handle.set_size(size, fd).result()
+
     def save(self) -> int:
         """Save a snapshot of the state machine, and return its instance."""
         return self._waiting().save().result()

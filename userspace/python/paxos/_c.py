@@ -81,6 +81,8 @@ FUNCTIONS: dict[str, tuple[Any, ...]] = {
     'log_durable_due': (ctypes.c_bool, c_void_p),
     'log_journaled': (c_int, c_void_p, POINTER(c_uint64)),
     'log_report': (c_int, c_void_p, c_int, c_char_p, c_char_p),
+    'log_alive': (c_int, c_void_p),
+    'log_set_size': (c_int, c_void_p, c_uint64, c_int),
     'log_stalled': (c_char_p, c_void_p),
     'log_info': (c_int, c_void_p, POINTER(Info)),
     'log_recovery': (c_int, c_void_p, POINTER(c_uint64)),
@@ -105,7 +107,7 @@ def library() -> ctypes.CDLL:
             function = getattr(lib, 'paxosnl_' + name)
             function.restype, function.argtypes = result, arguments
     except (OSError, AttributeError) as error:
-        raise Failed(errno.ELIBACC, f'{error}: install libpaxosnl0, 0.4 or later') from None
+        raise Failed(errno.ELIBACC, f'{error}: install libpaxosnl0, 0.5 or later') from None
     return lib
 
 

@@ -411,10 +411,19 @@ class Handle:
         self.queue(job)
 
     def report(self, health: Health, text: str, remedy: str) -> Future[None]:
-        arguments = Health(health), _c.text('text', text), _c.text('remedy', remedy)
+        return self._tell(self.lib.paxosnl_log_report, Health(health), _c.text('text', text),
+                          _c.text('remedy', remedy))
 
+    def alive(self) -> Future[None]:
+        return self._tell(self.lib.paxosnl_log_alive)
+
+    def set_size(self, size: int, fd: int | None) -> Future[None]:
+        return self._tell(self.lib.paxosnl_log_set_size, _c.unsigned('size', size, 63),
+                          -1 if fd is None else _c.unsigned('descriptor', fd, 31))
+
+    def _tell(self, function: Any, *arguments: Any) -> Future[None]:
         def job(future: Future[None]) -> None:
-            self.check(self.lib.paxosnl_log_report(self.log, *arguments))
+            self.check(function(self.log, *arguments))
             future.set_result(None)
 
         if not self.is_own_thread():
