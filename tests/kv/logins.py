@@ -31,6 +31,7 @@ DENIED = 7, "etcdserver: permission denied"
 NO_NAME = 3, "etcdserver: user name is empty"
 BAD_TOKEN = 16, "etcdserver: invalid auth token"
 BAD_LOGIN = 3, "etcdserver: authentication failed, invalid user ID or password"
+LOCAL = "subjectAltName=IP:127.0.0.1"
 # Like QUICK, with the highest cost.
 SLOW = base64.b64encode(b"$2b$14$id5zRbOjZwwx.IioexMohulTL.KlIQ0H08rT/XtDN2CUHDwqbrPQi")
 
@@ -502,6 +503,87 @@ def certificate_names_its_user():
         assert "quota" in server.tool("--show", "--endpoint", url, *files("root"))
 
 
+def issue(home, name, subject, authority=None, strings="utf8only", more=""):
+    """Like certify(), with any subject and type of string, and without key ids."""
+    (home / "config").write_text(
+        f"[req]\ndistinguished_name=none\nstring_mask={strings}\nx509_extensions=own\n[none]\n"
+        "[own]\nsubjectKeyIdentifier=none\nauthorityKeyIdentifier=none\n"
+        f"basicConstraints=CA:{str(not authority).upper()}\n{more}")
+    signed = ["-CA", f"{authority}.pem", "-CAkey", f"{authority}.key"] if authority else []
+    subprocess.run(["openssl", "req", "-x509", "-config", "config", "-newkey", "ed25519", "-nodes",
+                    "-utf8", "-subj", subject.encode(), "-keyout", f"{name}.key", "-out",
+                    f"{name}.pem", *signed], cwd=home, check=True, capture_output=True)
+    return ["--cert", home / f"{name}.pem", "--key", home / f"{name}.key"]
+
+
+def common_name_counts_as_it_is_written():
+    with Group(1, start=False) as group:
+        home, server = pathlib.Path(group.dir.name), group[1]
+        url, trust = f"https://127.0.0.1:{next(ports)}", ["--ca", home / "ca.pem"]
+        issue(home, "ca", "/CN=ca")
+        server.start("--listen", url, *trust, *issue(home, "server", "/CN=a", "ca", more=LOCAL))
+        root = enable(server)
+        for name, strings in (("Doe, Jo", "default"), ("Doe\\, Jo", "utf8only"),
+                              ("ops+db@shop.example", "default"), ('#1 <"a">; b=c ', "utf8only"),
+                              ("Zoë, 李", "MASK:0x800"), ("李," * 32, "utf8only")):
+            subject = "/CN=root/O=shop/CN=" + re.sub(r"[+\\]", r"\\\g<0>", name)
+            line = "--show", "--endpoint", url, *trust, *issue(home, "a", subject, "ca", strings)
+            assert "user name not found" in server.tool(*line, status=2)
+            root.call("UserAdd", name=name, options={"no_password": True})
+            root.call("UserGrantRole", user=name, role="root")
+            assert "quota" in server.tool(*line)
+
+
+def each_authority_of_one_name_is_tried():
+    with Group(1, start=False) as group:
+        home, server = pathlib.Path(group.dir.name), group[1]
+        url, trust = f"https://127.0.0.1:{next(ports)}", ["--ca", home / "ca.pem"]
+        unnamed = url.replace(".1:", ".2:")
+
+        def show(authority, at=url, status=0):
+            return server.tool("--show", "--endpoint", at, *trust,
+                               *issue(home, "a", "/CN=a", authority), status=status)
+
+        for name in "old", "new", "foreign":
+            issue(home, name, "/CN=ca")
+        trust[1].write_text((home / "old.pem").read_text() + (home / "new.pem").read_text())
+        for ours in "old", "new":
+            server.start("--listen", url, "--listen", unnamed, *trust,
+                         *issue(home, "server", "/CN=a", ours, more=LOCAL))
+            assert "quota" in show("old") and "quota" in show("new")
+            assert "name in the certificate does not match" in show(ours, unnamed, status=1)
+            for cause, authority, more in (("signature", "foreign", ""),
+                                           ("purpose", ours, "extendedKeyUsage=serverAuth")):
+                files = issue(home, "a", "/CN=a", authority, more=more)
+                assert subprocess.run(server.tool_line("--show", "--endpoint", url, *trust, *files),
+                                      capture_output=True, timeout=PATIENCE).returncode
+                wait_for(lambda: cause in server.said())
+            server.stop()
+
+
+def password_file_may_have_a_bom_and_crlf():
+    with Group(1) as group:
+        server, file = group[1], group[1].data.with_suffix(".password")
+        show = "--show", "--user", "root", "--password-file", file
+
+        def reset(line):
+            file.write_bytes(f"{line}\nsecond line\n".encode())
+            return subprocess.run(["paxos-kv", "--reset-root", "demo", "--password-file", file],
+                                  env=group.env(1), capture_output=True, timeout=PATIENCE)
+
+        enable(server)
+        for line, password in ("a\r", "a"), ("\ufeffb", "b"), ("\ufeff c\rd \r", " c\rd "):
+            assert reset(line).returncode == 0
+            assert "quota" in server.tool(*show)
+            # Release 0.4 has set the whole line.
+            login(server, "root", password).call("UserChangePassword", name="root", password=line)
+            assert "quota" in server.tool(*show)
+        assert b"is empty" in reset("\ufeff\r").stderr
+        assert BAD_LOGIN[1] in server.tool(*show, status=2)
+        login(server, "root", line).call("UserChangePassword", name="root", password="\ufeff\r")
+        assert "quota" in server.tool(*show)
+
+
 def run_tool(server, *words, input="secret\n", status=0):
     done = subprocess.run(server.tool_line(*words), input=input, capture_output=True, text=True,
                           timeout=PATIENCE)
@@ -599,5 +681,7 @@ def import_of_a_file_keeps_passwords_and_no_token():
 
 ktap.run([function for name, function in list(globals().items())
           if name[0] == "u" and name[1].isdigit()] +
-         [certificate_names_its_user, commands_take_a_login, commands_of_the_guide_work,
+         [certificate_names_its_user, common_name_counts_as_it_is_written,
+          each_authority_of_one_name_is_tried, password_file_may_have_a_bom_and_crlf,
+          commands_take_a_login, commands_of_the_guide_work,
           import_copies_the_accounts_of_etcd, import_of_a_file_keeps_passwords_and_no_token])

@@ -8,6 +8,8 @@
 #include "client.h"
 #include "server/server.h"
 
+#define BOM	"\xef\xbb\xbf"
+
 /* The name of the file stays out of the messages, since it may be a password by mistake. */
 static char *first_line(const char *path)
 {
@@ -23,16 +25,39 @@ static char *first_line(const char *path)
 	if (length > 0 && line[length - 1] == '\n')
 		line[--length] = '\0';
 	if (length <= 0 || strlen(line) != (size_t)length)
-		die(EXIT_FAILED, "invalid file with a password: expected it as the first line");
+		die(EXIT_FAILED,
+		    "invalid file with a password: expected it as the first line, in UTF-8");
 	return line;
 }
 
-char *password_read(const char *path, const char *prompt)
+/* An editor shows neither a byte order mark nor the CR of a line's end. */
+static char *visible_part(const char *line)
+{
+	const char *text = strncmp(line, BOM, strlen(BOM)) ? line : line + strlen(BOM);
+	const int length = (int)strlen(text);
+
+	return text_of("%.*s", length - (length && text[length - 1] == '\r'), text);
+}
+
+static char *read_file(const char *path, char **verbatim)
+{
+	char *line = first_line(path), *password = visible_part(line);
+
+	if (!verbatim && !*password)
+		die(EXIT_FAILED, "the password is empty");
+	if (verbatim && strcmp(line, password))
+		*verbatim = line;
+	else
+		free(line);
+	return password;
+}
+
+char *password_read(const char *path, const char *prompt, char **verbatim)
 {
 	const char *typed;
 
 	if (path)
-		return first_line(path);
+		return read_file(path, verbatim);
 	if (!isatty(STDIN_FILENO))
 		die(EXIT_FAILED,
 		    "no terminal to ask for a password: use --password-file, or --from-password-file for the source of an import");
@@ -50,8 +75,8 @@ void password_hash_new(const char *password, char hash[HASH_SIZE])
 
 static void hash_new_password(const char *path, char hash[HASH_SIZE])
 {
-	char *password = password_read(path, "New password of root: ");
-	char *again = path ? NULL : password_read(NULL, "Again: ");
+	char *password = password_read(path, "New password of root: ", NULL);
+	char *again = path ? NULL : password_read(NULL, "Again: ", NULL);
 
 	if (again && strcmp(password, again))
 		die(EXIT_FAILED, "the two passwords differ");

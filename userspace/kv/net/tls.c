@@ -4,6 +4,7 @@
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
 #include <arpa/inet.h>
+#include <iconv.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -12,9 +13,15 @@
 /* The last word does for this side's certificate what ignore_key_usage() does for the peer's. */
 #define PRIORITIES	"-VERS-TLS1.0:-VERS-TLS1.1:%DEBUG_ALLOW_KEY_USAGE_VIOLATIONS"
 
+/* The tags of DER for the strings that Go takes in a name. */
+enum { DER_UTF8 = 12, DER_NUMERIC = 18, DER_PRINTABLE, DER_T61, DER_IA5 = 22, DER_BMP = 30 };
+
 /* Sessions keep the credentials with which they began. */
 struct credentials {
 	gnutls_certificate_credentials_t gnutls;
+	/* Each trusts only one of the authorities that share their name with another. */
+	gnutls_certificate_credentials_t *namesakes;
+	unsigned int n_namesakes;
 	time_t begins, ends;
 	bool has_authority;
 	unsigned int users;
@@ -25,6 +32,8 @@ struct tls {
 	struct credentials *credentials;
 	struct buffer *out;
 	char *peer_name;
+	gnutls_typed_vdata_st expected;	/* the purpose or the host of the peer's certificate */
+	unsigned int faults;		/* of that certificate */
 	int fd;
 	int error;	/* of GnuTLS */
 	bool established;
@@ -39,7 +48,17 @@ static void credentials_put(struct credentials *c)
 	if (!c || --c->users)
 		return;
 	gnutls_certificate_free_credentials(c->gnutls);
+	while (c->n_namesakes--)
+		gnutls_certificate_free_credentials(c->namesakes[c->n_namesakes]);
+	free(c->namesakes);
 	free(c);
+}
+
+static void free_list(gnutls_x509_crt_t *list, unsigned int length)
+{
+	while (length--)
+		gnutls_x509_crt_deinit(list[length]);
+	gnutls_free(list);
 }
 
 /* The caller frees @pem. */
@@ -64,9 +83,7 @@ static bool read_dates(struct credentials *c, const char *path, const gnutls_dat
 	}
 	c->begins = gnutls_x509_crt_get_activation_time(chain[0]);
 	c->ends = gnutls_x509_crt_get_expiration_time(chain[0]);
-	while (length--)
-		gnutls_x509_crt_deinit(chain[length]);
-	gnutls_free(chain);
+	free_list(chain, length);
 	return true;
 }
 
@@ -101,6 +118,49 @@ static bool read_identity(struct credentials *c, const struct tls_files *files)
 	return !latest;
 }
 
+static bool have_same_name(gnutls_x509_crt_t a, gnutls_x509_crt_t b)
+{
+	gnutls_datum_t x = { NULL }, y = { NULL };
+	const bool same = !gnutls_x509_crt_get_raw_dn(a, &x) &&
+			  !gnutls_x509_crt_get_raw_dn(b, &y) &&
+			  x.size == y.size && !memcmp(x.data, y.data, x.size);
+
+	gnutls_free(x.data);
+	gnutls_free(y.data);
+	return same;
+}
+
+static bool has_namesake(const gnutls_x509_crt_t *list, unsigned int length, unsigned int at)
+{
+	while (length--)
+		if (length != at && have_same_name(list[length], list[at]))
+			return true;
+	return false;
+}
+
+/* Returns the number of authorities, or an error of GnuTLS. */
+static int find_namesakes(struct credentials *c, const gnutls_datum_t *pem)
+{
+	gnutls_certificate_credentials_t alone;
+	gnutls_x509_crt_t *list;
+	unsigned int length, i;
+	const int rc = gnutls_x509_crt_list_import2(&list, &length, pem, GNUTLS_X509_FMT_PEM, 0);
+
+	if (rc < 0)
+		return rc;
+	c->namesakes = allocate(length * sizeof(*c->namesakes));
+	for (i = 0; i < length; i++) {
+		if (!has_namesake(list, length, i))
+			continue;
+		if (gnutls_certificate_allocate_credentials(&alone) ||
+		    gnutls_certificate_set_x509_trust(alone, &list[i], 1) < 0)
+			die(EXIT_FAILED, "no memory for certificates");
+		c->namesakes[c->n_namesakes++] = alone;
+	}
+	free_list(list, length);
+	return (int)length;
+}
+
 static bool read_authority(struct credentials *c, const char *path)
 {
 	gnutls_datum_t pem;
@@ -110,6 +170,8 @@ static bool read_authority(struct credentials *c, const char *path)
 		return false;
 	c->has_authority = true;
 	rc = gnutls_certificate_set_x509_trust_mem(c->gnutls, &pem, GNUTLS_X509_FMT_PEM);
+	if (rc > 0)
+		rc = find_namesakes(c, &pem);
 	gnutls_free(pem.data);
 	if (rc <= 0)
 		say("cannot use the authority %s: %s", path,
@@ -158,6 +220,39 @@ static int ignore_key_usage(gnutls_session_t session, unsigned int type, unsigne
 	return 0;
 }
 
+static unsigned int faults_under(struct tls *t, gnutls_certificate_credentials_t trusted)
+{
+	unsigned int faults;
+
+	if (gnutls_credentials_set(t->session, GNUTLS_CRD_CERTIFICATE, trusted) ||
+	    gnutls_certificate_verify_peers(t->session, &t->expected, 1, &faults))
+		return GNUTLS_CERT_INVALID;
+	return faults;
+}
+
+/* Unless key ids tell them apart, GnuTLS tries one authority of a name, and Go tries each. */
+static int verify_peer(gnutls_session_t session)
+{
+	struct tls *t = gnutls_transport_get_ptr(session);
+	const struct credentials *c = t->credentials;
+	unsigned int i, faults;
+
+	t->faults = faults_under(t, c->gnutls);
+	for (i = 0; t->faults && i < c->n_namesakes; i++) {
+		faults = faults_under(t, c->namesakes[i]);
+		if (!(faults & (GNUTLS_CERT_SIGNER_NOT_FOUND | GNUTLS_CERT_SIGNATURE_FAILURE)))
+			t->faults = faults;
+	}
+	return gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, c->gnutls) ? :
+	       t->faults ? GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR : 0;
+}
+
+static void expect_peer(struct tls *t, gnutls_vdata_types_t type, const char *text)
+{
+	t->expected = (gnutls_typed_vdata_st){ type, (unsigned char *)text };
+	gnutls_session_set_verify_function(t->session, verify_peer);
+}
+
 static ssize_t push(gnutls_transport_ptr_t tls, const void *data, size_t length)
 {
 	buffer_add(((struct tls *)tls)->out, data, length);
@@ -197,9 +292,6 @@ static struct tls *tls_open(int fd, struct buffer *out, unsigned int role)
 
 struct tls *tls_accept(int fd, struct buffer *out)
 {
-	static gnutls_typed_vdata_st purpose = {
-		GNUTLS_DT_KEY_PURPOSE_OID, (unsigned char *)GNUTLS_KP_TLS_WWW_CLIENT,
-	};
 	struct tls *t;
 
 	if (upcoming && upcoming->begins <= time(NULL))
@@ -207,7 +299,7 @@ struct tls *tls_accept(int fd, struct buffer *out)
 	t = tls_open(fd, out, GNUTLS_SERVER);
 	if (latest->has_authority) {
 		gnutls_certificate_server_set_request(t->session, GNUTLS_CERT_REQUIRE);
-		gnutls_session_set_verify_cert2(t->session, &purpose, 1, 0);
+		expect_peer(t, GNUTLS_DT_KEY_PURPOSE_OID, GNUTLS_KP_TLS_WWW_CLIENT);
 	}
 	return t;
 }
@@ -226,7 +318,7 @@ struct tls *tls_connect(int fd, struct buffer *out, const char *host)
 	t = tls_open(fd, out, GNUTLS_CLIENT);
 	if (!inet_pton(AF_INET, host, &address) && !inet_pton(AF_INET6, host, &address))
 		gnutls_server_name_set(t->session, GNUTLS_NAME_DNS, host, strlen(host));
-	gnutls_session_set_verify_cert(t->session, host, 0);
+	expect_peer(t, GNUTLS_DT_DNS_HOSTNAME, host);
 	return t;
 }
 
@@ -253,24 +345,66 @@ static int failed(struct tls *t, int error)
 	return -1;
 }
 
-/* As in Go, the last common name counts. One with a zero byte is none. */
+/* A name with a zero byte is none. */
+static char *name_of(const char *text, size_t size)
+{
+	return size && !memchr(text, 0, size) ? text_of("%.*s", (int)size, text) : NULL;
+}
+
+static char *name_of_utf16(char *text, size_t size)
+{
+	iconv_t converter = iconv_open("UTF-8", "UTF-16BE");
+	char name[1024], *end = name;
+	size_t room = sizeof(name);
+
+	if (converter == (iconv_t)-1)
+		return NULL;
+	/* Go allows a terminator in this type. */
+	if (size >= 2 && !text[size - 2] && !text[size - 1])
+		size -= 2;
+	if (iconv(converter, &text, &size, &end, &room))
+		end = name;
+	iconv_close(converter);
+	return name_of(name, (size_t)(end - name));
+}
+
+/* The text that GnuTLS makes of a name has escapes, as for a comma. */
+static char *name_of_der(char *der, size_t size)
+{
+	const size_t head = size > 2 && der[1] & 0x80 ? 2 + (der[1] & 0x7f) : 2;
+
+	switch (head < size ? der[0] : 0) {
+	case DER_UTF8:
+	case DER_NUMERIC:
+	case DER_PRINTABLE:
+	case DER_T61:
+	case DER_IA5:
+		return name_of(der + head, size - head);
+	case DER_BMP:
+		return name_of_utf16(der + head, size - head);
+	default:
+		return NULL;
+	}
+}
+
+/* As in Go, the last common name counts. */
 static char *common_name(gnutls_x509_crt_t cert)
 {
-	char name[1024], *last = NULL;
+	char der[1024], *last = NULL;
 	unsigned int i;
 	size_t size;
 	int rc;
 
 	for (i = 0;; i++) {
-		size = sizeof(name);
-		rc = gnutls_x509_crt_get_dn_by_oid(cert, GNUTLS_OID_X520_COMMON_NAME, i, 0, name,
+		size = sizeof(der);
+		rc = gnutls_x509_crt_get_dn_by_oid(cert, GNUTLS_OID_X520_COMMON_NAME, i, true, der,
 						   &size);
 		if (rc == GNUTLS_E_REQUESTED_DATA_NOT_AVAILABLE)
 			return last;
 		free(last);
 		if (rc < 0)
 			return NULL;
-		last = size && !memchr(name, 0, size) ? text_of("%.*s", (int)size, name) : NULL;
+		last = name_of_der(der, size);
 	}
 }
 
@@ -343,7 +477,6 @@ bool tls_has_refused(const struct tls *t)
 
 char *tls_error(const struct tls *t)
 {
-	const unsigned int status = gnutls_session_get_verify_cert_status(t->session);
 	gnutls_datum_t text;
 
 	if (t->error == GNUTLS_E_FATAL_ALERT_RECEIVED)
@@ -352,7 +485,7 @@ char *tls_error(const struct tls *t)
 			       gnutls_alert_get_name(gnutls_alert_get(t->session)) ? : "an alert",
 			       t->serves ? "server" : "client");
 	if (t->error == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR &&
-	    !gnutls_certificate_verification_status_print(status, GNUTLS_CRT_X509, &text, 0))
+	    !gnutls_certificate_verification_status_print(t->faults, GNUTLS_CRT_X509, &text, 0))
 		return (char *)text.data;
 	return text_of("%s", gnutls_strerror(t->error));
 }
