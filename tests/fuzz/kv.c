@@ -286,7 +286,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	scratch_begin();
 	options.version = "3.5.24";
-	options.token_ttl = 3600;
+	options.token_idle = 3600;
 	options.data = getenv("PAXOS_STATE_DIR");
 	now += 100 * SECOND;
 	last_id = 0;

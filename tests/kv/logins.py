@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The obligations U1 to U8 of Documentation/spec/kv.rst, and the commands that take a login."""
+"""The obligations U1 to U9 of Documentation/spec/kv.rst, and the commands that take a login."""
 
 import base64
 import concurrent.futures
@@ -22,7 +22,8 @@ from draw import QUICK
 from gateway import PATHS, PATIENCE, Gateway, Refused
 from ktap import wait_for
 from rpc import Rpc, methods, refusal
-from servers import Etcd, Group, ask, certify, etcdctl_line, events, output, ports, refuses
+from servers import (Background, Etcd, Group, ask, certify, etcdctl_line, events, output, ports,
+                     preload, refuses)
 
 ALL = {"key": b"\0", "range_end": b"\0"}
 APP = {"key": b"app/", "range_end": b"app0"}
@@ -31,6 +32,8 @@ DENIED = 7, "etcdserver: permission denied"
 NO_NAME = 3, "etcdserver: user name is empty"
 BAD_TOKEN = 16, "etcdserver: invalid auth token"
 BAD_LOGIN = 3, "etcdserver: authentication failed, invalid user ID or password"
+GUARDED = 9, ("paxos-kv: this address answers only probes while logins are off: "
+              "switch them on over loopback")
 LOCAL = "subjectAltName=IP:127.0.0.1"
 # Like QUICK, with the highest cost.
 SLOW = base64.b64encode(b"$2b$14$id5zRbOjZwwx.IioexMohulTL.KlIQ0H08rT/XtDN2CUHDwqbrPQi")
@@ -276,7 +279,7 @@ def u5_watch_ends_with_its_right():
         early = server.rpc.watch(**APP)
         early.next()
         root = enable(server)
-        refuses(*NO_NAME, early.next)
+        refuses(14, NO_NAME[1], early.next)
         root.call("RoleGrantPermission", name="app", perm={"key": b"b"})
         app = login(server, "app")
         stream, json = app.watch(**APP), Gateway(server.url, token=app.token).watch(**APP)
@@ -288,8 +291,35 @@ def u5_watch_ends_with_its_right():
         for answer in stream.next(), json.next():
             assert answer["canceled"] and DENIED[1] in answer["cancel_reason"], answer
         assert json.next() is None and events(stream, 1)[0]["kv"]["key"] == b"b"
+        json = Gateway(server.url, token=app.token).watch(key=b"b")
+        json.next()
         root.call("UserChangePassword", name="app", hashedPassword=QUICK)
-        refuses(*BAD_TOKEN, stream.next)
+        refuses(14, BAD_TOKEN[1], stream.next)
+        refuses(*BAD_TOKEN, json.next)
+
+
+def u5_go_client_resumes_its_watch_if_it_can_log_in():
+    def watcher(*user):
+        return Background(etcdctl_line(group[1].url, *user, "watch", "--rev=1", "app/a"))
+
+    def publish(value, going, ended=()):
+        root.call("Put", key=b"app/a", value=value.encode())
+        for watch in going:
+            assert watch.lines(3)[2] == value
+        for watch in ended:
+            assert watch.wait(PATIENCE) and watch.stream.next() is None
+
+    with (Group(1) as group, watcher("--user=app:secret") as app, watcher() as nameless,
+          watcher("--user=other:secret") as other):
+        root = group[1].rpc
+        add_user(root, "other")
+        publish("open", [app, nameless, other])
+        root = enable(group[1])
+        publish("closed", [app], [nameless, other])
+        root.call("UserChangePassword", name="app", hashedPassword=QUICK)
+        publish("same password", [app])
+        root.call("UserChangePassword", name="app", password="new")
+        publish("new password", [], [app])
 
 
 def u5_watch_that_is_behind_gets_no_later_event():
@@ -326,6 +356,115 @@ def u6_token_is_signed_and_expires():
         assert wait_for(lambda: outcome(short.call, "Range", **APP)) == BAD_TOKEN
         Rpc(group[2].url, token=good).call("Put", key=b"app/a")
         assert events(stream, 1)
+
+
+class Clock:
+    """The date of the servers that it starts, which moves only when the test says so."""
+
+    def __init__(self, group):
+        self.file, self.now = pathlib.Path(group.dir.name, "date"), int(time.time())
+        self.prefix = [*preload(group.dir.name, "date.c"), f"DATE={self.file}"]
+        self.file.touch()
+        self.advance(0)
+
+    def advance(self, seconds):
+        self.now += seconds
+        os.utime(self.file, (self.now, self.now))
+
+    def start(self, server, *options):
+        server.launch(*options, prefix=self.prefix)
+        wait_for(server.is_ready)
+
+
+def with_leases(root):
+    """The user app may renew lease 1, and not lease 2."""
+    for number, key in (1, b"app/leased"), (2, b"leased"):
+        root.call("LeaseGrant", ID=number, TTL=600)
+        root.call("Put", key=key, lease=number)
+    return root
+
+
+def renew(stream, number=1):
+    stream.send(ID=number)
+    return stream.next().get("TTL")
+
+
+def u6_token_lasts_while_it_is_used():
+    with Group(1, start=False) as group:
+        clock, server = Clock(group), group[1]
+        clock.start(server)
+        with_leases(enable(server))
+        writer, reader, renewer, unused = (login(server, "app") for _ in range(4))
+        renewals = renewer.stream("LeaseKeepAlive")
+        for _ in range(3):
+            clock.advance(3600)
+            writer.call("Put", key=b"app/a")
+            reader.call("Range", serializable=True, **APP)
+            assert renew(renewals) == 600
+        renewer.call("Range", **APP)
+        refuses(*BAD_TOKEN, unused.call, "Range", **APP)
+        clock.advance(3601)
+        assert renew(renewals) == 600
+        late = login(server, "app")
+        # The server forgets the idle tokens when it remembers another.
+        for _ in range(2):
+            for client in writer, reader, renewer:
+                refuses(*BAD_TOKEN, client.call, "Put", key=b"app/a")
+            clock.advance(3000)
+            late.call("Range", **APP)
+
+
+def u6_idle_token_only_renews_leases():
+    def check(server):
+        rpc, json = Rpc(server.url, token=idle), Gateway(server.url, token=idle)
+        renewals = rpc.stream("LeaseKeepAlive")
+        assert [renew(renewals, number) for number in (1, 2, 1)] == [600, None, 600]
+        assert json.call("LeaseKeepAlive", ID=1)["TTL"] == 600
+        refuses(*BAD_TOKEN, rpc.call, "Range", **APP)
+        refuses(*BAD_TOKEN, rpc.call, "LeaseRevoke", ID=1)
+        assert BAD_TOKEN[1] in rpc.watch(**APP).next()["cancel_reason"]
+        return renewals
+
+    with Group(2, start=False) as group:
+        clock = Clock(group)
+        clock.start(group[1], "--token-idle", "10")
+        clock.start(group[2])
+        with_leases(enable(group[1]))
+        idle = token(group[1], "app")
+        clock.advance(11)
+        check(group[1])
+        group[1].stop()
+        clock.start(group[1], "--token-idle", "10")
+        check(group[1])
+        for changes in ([("UserChangePassword", {"name": "app", "hashedPassword": QUICK})],
+                        [("AuthDisable", {}), ("AuthEnable", {})],
+                        [("UserDelete", {"name": "app"})]):
+            idle, root = token(group[1], "app"), login(group[2], "root")
+            clock.advance(11)
+            renewals = check(group[2])
+            for method, fields in changes:
+                root.call(method, **fields)
+            refuses(*BAD_TOKEN, renew, renewals)
+            refuses(*BAD_TOKEN, Gateway(group[1].url, token=idle).call, "LeaseKeepAlive", ID=1)
+
+
+def u6_token_ttl_is_absolute():
+    with Group(2, start=False) as group:
+        clock = Clock(group)
+        clock.start(group[1], "--token-ttl", "9000")
+        clock.start(group[2], "--token-ttl", "9000", "--token-idle", "5000")
+        with_leases(enable(group[1]))
+        fixed, used, unused = (Gateway(group[2].url, token=token(group[node], "app"))
+                               for node in (1, 2, 2))
+        for _ in range(2):
+            clock.advance(4500)
+            used.call("Range", **APP)
+        fixed.call("Range", **APP)
+        refuses(*BAD_TOKEN, unused.call, "Range", **APP)
+        clock.advance(1)
+        for client in fixed, used, unused:
+            refuses(*BAD_TOKEN, client.call, "Range", **APP)
+            refuses(*BAD_TOKEN, client.call, "LeaseKeepAlive", ID=1)
 
 
 def u6_token_ends_with_its_user_or_password():
@@ -464,6 +603,115 @@ def u8_host_resets_the_password_of_root():
         refuses(*BAD_LOGIN, token, group[1], "root")
         refuses(*BAD_TOKEN, root.call, "UserList")
         assert login(group[1], "root", "new one").call("UserList")["users"] == ["app", "root"]
+
+
+class Outside:
+    """Starts a server with a further address, which has TLS and asks for no certificate."""
+
+    def __init__(self, server, *options, host="0.0.0.0", ready=True):
+        home, port = pathlib.Path(server.group.dir.name), next(ports)
+        certify(home, "ca")
+        certify(home, "server", "ca")
+        self.url, self.ca = f"https://127.0.0.1:{port}", home / "ca.pem"
+        server.start("--listen", f"https://{host}:{port}", "--advertise", self.url, "--cert",
+                     home / "server.pem", "--key", home / "server.key", *options, ready=ready)
+
+    def rpc(self, token=None):
+        return Rpc(self.url, grpc.ssl_channel_credentials(self.ca.read_bytes()), token)
+
+    def json(self, token=None):
+        context = ssl.create_default_context(cafile=self.ca)
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        return Gateway(self.url, context, token=token)
+
+    def serves(self, text, token=None):
+        """Return the methods and pages that are not refused with this text."""
+        rpc, json, served = self.rpc(token), self.json(token), set()
+        for method in methods():
+            fields = {"key": b"a"} if method in ("Range", "Put", "DeleteRange") else {}
+            if method == "Watch":
+                fields = {"create_request": APP}
+            for client in [rpc] + [json] * (method in PATHS):
+                try:
+                    got = client.listen(method, **fields).next().get("cancel_reason", "")
+                except Refused as error:
+                    got = error.text
+                if text not in got and "has no method" not in got:
+                    served.add(method)
+        for path in ("paxoskv.Admin/Set", "paxoskv.Admin/Show", "paxoskv.Admin/Import",
+                     "grpc.health.v1.Health/Check"):
+            call = rpc.channel.unary_unary("/" + path).future(b"\x10\1", PATIENCE, rpc.login())
+            if call.details() != text:
+                served.add(path.split("/")[1])
+        for path in "/health", "/livez", "/readyz", "/version", "/metrics":
+            status, body = json.request(path)
+            if status == 200:
+                served.add(path)
+            else:
+                assert status in (401, 403) and body.decode() == text + "\n", (status, body)
+        return served
+
+
+def u9_stranger_gets_only_probes_and_the_way_to_a_login():
+    probes = {"/health", "/livez", "/readyz", "Check"}
+    public = probes | {"/version", "Status", "MemberList", "Authenticate"}
+    with Group(1, start=False) as group:
+        outside = Outside(group[1])
+        assert outside.serves(GUARDED[1]) == probes
+        root = enable(group[1])
+        assert outside.serves(NO_NAME[1]) == public
+        assert outside.serves(BAD_TOKEN[1], "x" + root.token) == public
+        assert "leases" not in group[1].call("LeaseLeases")
+        app = outside.json(token(outside.rpc(), "app"))
+        app.call("Put", key=b"app/a", lease=app.call("LeaseGrant", TTL=600)["ID"])
+        refuses(*DENIED, app.call, "Put", key=b"a")
+        assert app.request("/metrics")[0] == 200
+        outside.rpc(root.token).call("AuthDisable")
+        assert outside.serves(GUARDED[1], root.token) == probes
+
+
+def u9_streams_end_when_logins_are_switched_off():
+    with Group(2, start=False) as group:
+        group[1].start()
+        outside = Outside(group[2])
+        root = with_leases(enable(group[1]))
+        root.call("Lock", name=b"door", lease=1)
+        rpc, local = outside.rpc(root.token), Rpc(group[2].url, token=root.token).watch(**APP)
+        streams = [rpc.watch(**APP), outside.json(root.token).watch(**APP),
+                   rpc.listen("Observe", name=b"door"), rpc.stream("LeaseKeepAlive")]
+        streams[-1].send(ID=1)
+        assert all(stream.next() for stream in (local, *streams))
+        waiter = rpc.listen("Lock", name=b"door", lease=2)
+        wait_for(lambda: "kvs" in root.call("Range", key=b"door/2"))
+        root.call("AuthDisable")
+        root.call("Put", key=b"app/a")
+        for stream in streams:
+            refuses(14, GUARDED[1], stream.next)
+        refuses(2, GUARDED[1], waiter.next)
+        assert events(local, 1)
+
+
+def u9_guard_waits_for_the_store():
+    with Group() as group:
+        group[3].stop()
+        group.stop(3)
+        outside = Outside(group[3], ready=False)
+        early = outside.json().connection
+        early.request("POST", "/v3/kv/put", b'{"key": "YQ=="}')
+        wait_for(lambda: group[3].metric('paxos_kv_requests_total{method="Put"}'))
+        group.act("start", 3)
+        assert early.getresponse().status in (400, 503)
+        assert "kvs" not in ask(group[3], "Range", key=b"a")
+        assert all(behind(group, lambda: enable(group[1]).token,
+                          lambda token: outside.rpc(token).call("Put", key=b"a"),
+                          lambda _: outside.json().call("MemberList"),
+                          lambda _: outside.json().request("/version")[0] == 200))
+
+
+def u9_loopback_and_insecure_have_no_guard():
+    with Group(2, start=False) as group:
+        assert Outside(group[1], host="127.0.0.1").rpc().call("Put", key=b"a")
+        assert Outside(group[2], "--insecure").rpc().call("Range", key=b"a")["count"] == 1
 
 
 def certificate_names_its_user():
@@ -622,13 +870,22 @@ def at_terminal(words, env):
 
 def commands_of_the_guide_work():
     guide = pathlib.Path(__file__).parents[2] / "Documentation/admin/guide.rst"
-    section = guide.read_text().split("Require a login\n---")[1].split("\n---")[0]
-    with Group(2) as group:
-        said = []
-        for host, line in re.findall(r"^    ([ab])# (.*)", section, re.M):
+    logins, tls = (guide.read_text().split(f"{title}\n---")[1].split("\n---")[0].split("\n===")[0]
+                   for title in ("Require a login", "Serve clients on other hosts"))
+    output(["ip", "address", "add", "10.0.0.1/32", "dev", "lo"])
+    with Group(2, start=False) as group:
+        home, said = pathlib.Path(group.dir.name), []
+        issue(home, "ca", "/CN=ca")
+        issue(home, "server", "/CN=a", "ca", more="subjectAltName=IP:10.0.0.1")
+        tls = re.sub(r"/etc/paxos-kv/|(?<=--cacert )", f"{home}/", tls.replace("\\\n", ""))
+        group[1].start(*re.search(r'"OPTIONS=(.*)"', tls)[1].split())
+        group[2].start()
+        for host, line in re.findall(r"^    ([ab])# (.*)", logins + tls, re.M):
             server, (program, *words) = group[1 + (host == "b")], line.split()
-            said.append(at_terminal(etcdctl_line(server.url, *words) if program == "etcdctl" else
+            url, words = (words[1], words[2:]) if words[0] == "--endpoints" else (server.url, words)
+            said.append(at_terminal(etcdctl_line(url, *words) if program == "etcdctl" else
                                     line.split(), group.env(server.node)))
+        assert said.pop().endswith("hello\r\n")
         assert said[-2].endswith("OK\r\n") and "Again" in said[-1], said
         assert NO_NAME[1] in output(etcdctl_line(group[2].url, "get", "greeting"), 1)
         shown = at_terminal(group[1].tool_line("--show", "--user", "root"), group.env(1))

@@ -43,16 +43,12 @@ def admits(url, home, authority, client):
     return results.pop()
 
 
-def other_address_needs_client_certificates_or_an_option():
-    with Group(1) as group, tempfile.TemporaryDirectory() as home:
-        certify(home, "s")
+def other_address_needs_tls_or_an_option():
+    with Group(1) as group:
         server, port = group[1], next(ports)
         server.stop()
-        for scheme, more in (("http", []),
-                             ("https", ["--cert", f"{home}/s.pem", "--key", f"{home}/s.key"])):
-            server.launch("--listen", f"{scheme}://0.0.0.0:{port}", "--advertise",
-                          "http://a.example:1", *more)
-            assert server.process.wait(PATIENCE) == 1 and "--insecure" in server.said()
+        server.launch("--listen", f"http://0.0.0.0:{port}", "--advertise", "http://a.example:1")
+        assert server.process.wait(PATIENCE) == 1 and "--insecure" in server.said()
         server.start("--listen", f"http://0.0.0.0:{port}", "--advertise", "http://a.example:1",
                      "--name", "alpha", "--insecure")
         client = Gateway(f"http://127.0.0.2:{port}")
@@ -409,7 +405,7 @@ def make_mirror_is_the_way_back():
             wait_for(lambda: contents(target) == contents(server))
 
 
-ktap.run([other_address_needs_client_certificates_or_an_option,
+ktap.run([other_address_needs_tls_or_an_option,
           tls_checks_clients_and_a_reload_takes_new_certificates, other_methods_are_unimplemented,
           plain_paths_answer, connections_beyond_the_limit_are_refused,
           oversized_input_is_refused_before_its_end, quota_below_the_use_is_refused,

@@ -4,7 +4,7 @@
     patroni.py COMMAND...
 
 A host has its own network, name and files, and a node of the sandbox. COMMAND installs the
-packages, see overlay.py.
+packages, see overlay.py. Patroni uses TLS without a client certificate, and the others loopback.
 """
 
 import glob
@@ -51,7 +51,11 @@ etcdctl user add patroni:secret
 etcdctl user grant-role patroni patroni
 etcdctl auth enable
 if etcdctl --user patroni:secret get foreign; then exit 1; fi"""
-ADD_LOGIN = r"printf '  username: patroni\n  password: secret\n' >>/etc/patroni/dcs.yml"
+CERTIFY = """openssl req -x509 -newkey ed25519 -nodes -subj /CN=kv -keyout /run/kv.key
+    -out /run/kv.pem -addext subjectAltName=IP:10.0.0.1,IP:10.0.0.2,IP:10.0.0.3"""
+ADD_LOGIN = r"""sed -i s/127.0.0.1/10.0.0.{node}/ /etc/patroni/dcs.yml
+printf '  %s: %s\n' username patroni password secret protocol https cacert /run/kv.pem \
+    >>/etc/patroni/dcs.yml"""
 FLOATING = "10.0.0.100"
 VIP_MANAGER = """VIP_ETCD_USER=patroni VIP_ETCD_PASSWORD=secret "$VIP_MANAGER" --ip {address} \\
     --netmask 24 --interface eth0 --trigger-key /postgresql-common/{version}-db/leader \\
@@ -70,7 +74,8 @@ class Host:
                 "peer", "eth0", "netns", str(self.process.pid)])
         self.run(f"ip address add 10.0.0.{node}/24 dev eth0; ip link set eth0 up;"
                  "ip route add default dev eth0")
-        group[node].launch(prefix=self.enter)
+        group[node].launch("--listen", f"https://10.0.0.{node}:2379", "--cert", "/run/kv.pem",
+                           "--key", "/run/kv.key", prefix=self.enter)
 
     def run(self, script):
         return output([*self.enter, "bash", "-ec", SYSTEMCTL + script])
@@ -109,7 +114,7 @@ def fail_over(hosts, version):
         for host in hosts if where == "all" else hosts[:1]:
             host.run(command)
             if "dcs.yml" in command:
-                host.run(ADD_LOGIN)
+                host.run(ADD_LOGIN.format(node=host.node))
     for host in hosts:
         host.run(VIP_MANAGER.format(address=FLOATING, version=version))
     old = wait_for(lambda: next((host for host in hosts if host.is_primary()), None))
@@ -158,6 +163,7 @@ def slowly(condition):
 def another_host_takes_over_and_no_row_is_lost():
     overlay.install()
     os.makedirs("/run/postgresql", exist_ok=True)
+    output(CERTIFY.split())
     programs = glob.glob("/usr/lib/postgresql/*/bin/initdb")
     output(["ip", "link", "add", "br0", "up", "type", "bridge"])
     with Group(port=2379, log_size=None, start=False) as group:

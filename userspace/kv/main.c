@@ -102,20 +102,23 @@ static struct in6_addr address_of(const struct addrinfo *a)
 	return mapped;
 }
 
-static void check_listener(const struct url *u, bool advertised)
+/* Returns true if only logins keep strangers out, so that the address must be guarded (U9). */
+static bool check_listener(const struct url *u, bool advertised)
 {
 	struct addrinfo *list = url_resolve(u, AI_NUMERICHOST);
 	const struct in6_addr a = address_of(list);
 	const bool v4 = IN6_IS_ADDR_V4MAPPED(&a);
+	const bool local = v4 ? a.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&a);
+	const bool exposed = !local && !options.insecure;
 
 	freeaddrinfo(list);
-	if (!(v4 ? a.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&a)) &&
-	    !options.insecure && !(u->tls && options.to.files.ca))
+	if (exposed && !u->tls)
 		die(EXIT_FAILED,
-		    "other hosts could read and change all keys at %s: use https with --ca, or --insecure",
+		    "other hosts could read and change all keys at %s: use https, or --insecure",
 		    u->text);
 	if (advertised && (v4 ? !a.s6_addr32[3] : IN6_IS_ADDR_UNSPECIFIED(&a)))
 		die(EXIT_FAILED, "clients cannot connect to %s: add --advertise URL", u->text);
+	return exposed && !options.to.files.ca;
 }
 
 /* Returns the URL of the last listener, with its real port. */
@@ -123,18 +126,22 @@ static const char *listen_all(void)
 {
 	static char real[SERVER_TEXT_MAX + 1];
 	const struct url *u, *end = options.listen + options.listeners;
+	bool guarded[LISTENERS_MAX];
 	struct addrinfo *address;
 
 	for (u = options.listen; u < end; u++)
-		check_listener(u, u == end - 1 && !options.server.url);
+		guarded[u - options.listen] =
+			check_listener(u, u == end - 1 && !options.server.url);
 	if (options.to.files.cert && !tls_load(&options.to.files))
 		exit(EXIT_FAILED);
 	for (u = options.listen; u < end; u++) {
 		address = url_resolve(u, AI_NUMERICHOST);
 		snprintf(real, sizeof(real), "%.*s:%u", (int)(strrchr(u->text, ':') - u->text),
-			 u->text, conn_listen(address, u));
+			 u->text, conn_listen(address, u, guarded[u - options.listen]));
 		freeaddrinfo(address);
 		say("listening on %s", real);
+		if (guarded[u - options.listen])
+			say("%s answers only probes while logins are off", real);
 	}
 	return real;
 }

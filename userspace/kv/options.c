@@ -10,6 +10,7 @@
 #include "options.h"
 
 #define DEFAULT_URL	"http://127.0.0.1:2379"
+#define TOKEN_IDLE	3600
 #define ETCD_VERSION	"3.5.24"	/* the least that kubeadm 1.34 takes */
 #define CLIENT		(SET | SHOW | IMPORT | DROP_IMPORT)
 
@@ -31,10 +32,11 @@ static const char usage[] =
 	"  --data DIR                   default /var/lib/paxos-kv/GROUP\n"
 	"  --cert FILE --key FILE       for https; SIGHUP reads them again\n"
 	"  --ca FILE                    clients of https need a certificate of this authority\n"
-	"  --insecure                   let in other hosts without such a certificate\n"
+	"  --insecure                   let in other hosts without https, or while logins are off\n"
 	"  --max-connections N          default 1024\n"
 	"  --progress-interval SECONDS  for watches with progress_notify; default 600\n"
-	"  --token-ttl SECONDS          for which a login lasts; default 3600\n"
+	"  --token-idle SECONDS         for which a login lasts after its last use; default 3600\n"
+	"  --token-ttl SECONDS          for which a login lasts, whether it is used or not\n"
 	"  --etcd-version X.Y.Z         the version that clients see; default " ETCD_VERSION "\n"
 	"\n"
 	"CLIENT is [--endpoint URL] [--ca FILE] [--cert FILE --key FILE]\n"
@@ -45,7 +47,8 @@ static const char usage[] =
 
 enum id {
 	O_LISTEN, O_ADVERTISE, O_NAME, O_DATA, O_INSECURE, O_CONNECTIONS, O_PROGRESS, O_ETCD,
-	O_TOKEN_TTL, O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
+	O_TOKEN_TTL, O_TOKEN_IDLE,
+	O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
 	O_USER, O_PASSWORD, O_FROM_USER, O_FROM_PASSWORD,
 	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_RESET_ROOT, O_CHECK, O_HELP, O_VERSION, OPTIONS,
 };
@@ -64,6 +67,7 @@ static const struct {
 	[O_PROGRESS] = { "progress-interval", true, SERVE },
 	[O_ETCD] = { "etcd-version", true, SERVE },
 	[O_TOKEN_TTL] = { "token-ttl", true, SERVE },
+	[O_TOKEN_IDLE] = { "token-idle", true, SERVE },
 	[O_CERT] = { "cert", true, SERVE | CLIENT },
 	[O_KEY] = { "key", true, SERVE | CLIENT },
 	[O_CA] = { "ca", true, SERVE | CLIENT },
@@ -209,6 +213,11 @@ static uint64_t interval_of(const char *text)
 	return (uint64_t)(seconds * SECOND);
 }
 
+static uint64_t seconds_of(const char *name, const char *text)
+{
+	return text ? (uint64_t)number_of(name, text, 1, INT32_MAX, false) : 0;
+}
+
 static void parse_server(struct options *o, const char *const *given)
 {
 	struct url advertised;
@@ -230,8 +239,10 @@ static void parse_server(struct options *o, const char *const *given)
 	o->server.name = given[O_NAME];
 	o->server.data = given[O_DATA];
 	o->server.version = version_of(given[O_ETCD] ? : ETCD_VERSION);
-	o->server.token_ttl = (uint64_t)number_of("--token-ttl", given[O_TOKEN_TTL] ? : "3600", 1,
-						  INT32_MAX, false);
+	o->server.token_ttl = seconds_of("--token-ttl", given[O_TOKEN_TTL]);
+	o->server.token_idle = seconds_of("--token-idle", given[O_TOKEN_IDLE]);
+	if (!given[O_TOKEN_TTL] && !given[O_TOKEN_IDLE])
+		o->server.token_idle = TOKEN_IDLE;
 	o->insecure = given[O_INSECURE];
 	o->connections = (unsigned int)number_of("--max-connections",
 						 given[O_CONNECTIONS] ? : "1024", 1, 65536, false);

@@ -20,12 +20,23 @@ enum verb { VERB_OTHER, VERB_GET, VERB_HEAD, VERB_POST };
 /* Why call_room() has returned 0: the call has too much output, or other calls have. */
 enum want { WANTS_NOTHING, WANTS_READER, WANTS_SHARE };
 
-/* The client's token and name. server/caller.c fills the last three. */
+/* What a call needs beside its right (U9): nothing, that logins are on, or also a login. */
+enum guard { GUARD_NONE, GUARD_LOGINS_ON, GUARD_LOGIN };
+
+struct token_life {
+	int64_t id;
+	uint64_t expiry;	/* if it is never used, in seconds since 1970 */
+	uint64_t idle;		/* seconds that it lasts after a use, 0 = uses do not count */
+};
+
+/* The client's token and name. The server fills all but the first. */
 struct identity {
 	char *token;		/* NULL = it has none */
 	char *name;		/* from a valid token, or else from the certificate */
 	uint64_t stamp;		/* of the token, 0 = it has not been found valid */
 	uint64_t cluster;
+	struct token_life life;
+	enum guard guard;
 };
 
 struct call {

@@ -19,7 +19,7 @@ struct listener {
 	struct source source;
 
 	SLIST_ENTRY(listener) link;
-	bool tls;
+	bool tls, guarded;
 };
 
 static bool is_ready;
@@ -77,7 +77,7 @@ static void set_option(int fd, int level, int name, int value)
 	setsockopt(fd, level, name, &value, sizeof(value));
 }
 
-void conn_open(int fd, bool tls)
+struct conn *conn_open(int fd, bool tls)
 {
 	struct conn *c = allocate(sizeof(*c));
 	struct sockaddr_storage from = { 0 };
@@ -92,6 +92,7 @@ void conn_open(int fd, bool tls)
 			    sizeof(c->port), NI_NUMERICHOST | NI_NUMERICSERV);
 	seat_arrive(c);
 	loop_watch(&c->source, EPOLLIN);
+	return c;
 }
 
 static void conn_close(struct conn *c)
@@ -119,6 +120,7 @@ static void conn_close(struct conn *c)
 
 static void listener_ready(struct source *source, uint32_t events)
 {
+	const struct listener *l = container_of(source, struct listener, source);
 	const int fd = accept4(source->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 
 	(void)events;
@@ -127,11 +129,11 @@ static void listener_ready(struct source *source, uint32_t events)
 		if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM)
 			loop_watch(source, 0);
 	} else {
-		conn_open(fd, container_of(source, struct listener, source)->tls);
+		conn_open(fd, l->tls)->guarded = l->guarded;
 	}
 }
 
-unsigned int conn_listen(const struct addrinfo *address, const struct url *u)
+unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bool guarded)
 {
 	const int fd = socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	struct listener *l = allocate(sizeof(*l));
@@ -152,6 +154,7 @@ unsigned int conn_listen(const struct addrinfo *address, const struct url *u)
 		die(EXIT_FAILED, "cannot listen on %s: %m", u->text);
 	l->source = (struct source){ .fd = fd, .ready = listener_ready };
 	l->tls = u->tls;
+	l->guarded = guarded;
 	SLIST_INSERT_HEAD(&listeners, l, link);
 	loop_watch(&l->source, EPOLLIN);
 	/* The port has the same place in the addresses of both families. */

@@ -52,15 +52,16 @@ struct conn {
 	bool broken;				/* it closes at once */
 	bool paused;				/* the protocol wants no input */
 	bool held_back;				/* its only call waits for a lane */
+	bool guarded;				/* only logins keep strangers out (U9) */
 	bool stays;				/* its client has no other server to go to */
 };
 
 extern const struct protocol http1, http2;
 
 /* Returns the port. Ends the process if the address is taken. */
-unsigned int conn_listen(const struct addrinfo *address, const struct url *u);
+unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bool guarded);
 /* Takes a connected socket that does not block. */
-void conn_open(int fd, bool tls);
+struct conn *conn_open(int fd, bool tls);
 void conn_touch(struct conn *c);
 /* Sends the output of all connections, and frees those that have ended. */
 void conns_flush(void);

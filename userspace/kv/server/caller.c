@@ -1,76 +1,32 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The user of a call is that of its token, or else the name in its certificate. A token is signed
- * with a secret of the store, so it works at each server. Its time is checked once for a call, and
- * its stamp with each right (U6).
+ * The user of a call is that of its token, or else the name in its certificate. The time of a token
+ * is checked once for a call, and its stamp with each right (U6).
  */
-#include <sodium.h>
-#include <stdlib.h>
-#include <time.h>
-
 #include "server.h"
 
-#define BASE64	sodium_base64_VARIANT_URLSAFE_NO_PADDING
-
-/* The offsets in a token. */
-enum { SIGNATURE, CLUSTER = 16, STAMP = 24, EXPIRY = 32, NAME = 40 };
-#define TOKEN_MAX	(NAME + NAME_LONGEST)
-
-static void sign(const uint8_t *token, size_t length, uint8_t *signature)
-{
-	crypto_generichash(signature, CLUSTER, token + CLUSTER, length - CLUSTER,
-			   server.store->logins.secret, SECRET_SIZE);
-}
-
-char *token_make(const Kv__Account *user)
-{
-	const size_t length = NAME + strnlen(user->name, NAME_LONGEST);
-	const size_t size = sodium_base64_encoded_len(length, BASE64);
-	uint8_t token[TOKEN_MAX];
-
-	number_put(token + CLUSTER, server.store->state.cluster, 8);
-	number_put(token + STAMP, user_stamp(server.store, user), 8);
-	number_put(token + EXPIRY, (uint64_t)time(NULL) + server.options.token_ttl, 8);
-	memcpy(token + NAME, user->name, length - NAME);
-	sign(token, length, token + SIGNATURE);
-	return sodium_bin2base64(allocate(size), size, token, length, BASE64);
-}
-
-/* Returns the length, or 0 if the text does not have the form of a token. */
-static size_t decode(const char *text, uint8_t token[TOKEN_MAX])
-{
-	size_t length;
-
-	if (sodium_base642bin(token, TOKEN_MAX, text, strlen(text), NULL, &length, NULL, BASE64))
-		return 0;
-	return length > NAME ? length : 0;
-}
-
 /* A token that fails here gets another try, since the store may be behind it. */
-static void verify(struct identity *id)
+static void verify(struct call *call)
 {
-	uint8_t token[TOKEN_MAX], signature[CLUSTER];
-	size_t length;
+	struct identity *id = &call->identity;
 
-	if (!id->token || id->stamp || !server.store || !server.store->logins.enabled)
-		return;
-	length = decode(id->token, token);
-	if (!length || number_get(token + EXPIRY, 8) < (uint64_t)time(NULL))
-		return;
-	sign(token, length, signature);
-	if (sodium_memcmp(signature, token + SIGNATURE, sizeof(signature)))
-		return;
-	id->name = text_of("%.*s", (int)(length - NAME), token + NAME);
-	id->cluster = number_get(token + CLUSTER, 8);
-	id->stamp = number_get(token + STAMP, 8);
+	if (id->token && !id->stamp && server.store && server.store->logins.enabled)
+		token_verify(id, call->lane == LANE_RENEWAL);
 }
 
-void caller_begin(struct call *call)
+void caller_begin(struct call *call, enum guard guard)
 {
 	const char *name = call->identity.token ? NULL : tls_peer_name(call->conn->tls);
 
 	if (name && strlen(name) <= NAME_LONGEST)
 		call->identity.name = text_of("%s", name);
+	call->identity.guard = call->conn->guarded ? guard : GUARD_NONE;
+}
+
+void caller_note_request(struct call *call)
+{
+	if (call->identity.stamp)
+		token_use(&call->identity.life);
 }
 
 Kv__Caller *caller_of(struct call *call, Kv__Caller *caller)
@@ -79,7 +35,7 @@ Kv__Caller *caller_of(struct call *call, Kv__Caller *caller)
 
 	if (!id->token && !id->name)
 		return NULL;
-	verify(id);
+	verify(call);
 	kv__caller__init(caller);
 	caller->name = id->name ? : caller->name;
 	caller->cluster = id->cluster;
@@ -91,19 +47,34 @@ Kv__Caller *caller_of(struct call *call, Kv__Caller *caller)
 bool caller_may_be_ahead(struct call *call)
 {
 	struct identity *id = &call->identity;
-	uint8_t token[TOKEN_MAX];
 
-	verify(id);
-	return id->token && !id->stamp && !call->barrier && decode(id->token, token);
+	verify(call);
+	return id->token && !id->stamp && !call->barrier && token_is_well_formed(id->token);
 }
 
 enum error call_check(struct call *call, right_cb right, const void *request)
 {
+	const enum guard guard = call->identity.guard;
+	enum error error = ERR_NONE;
+	const Kv__Caller *who;
 	Kv__Caller caller;
 
 	if (!server.store->logins.enabled)
-		return ERR_NONE;
-	return rights_check(server.store, caller_of(call, &caller), right, request);
+		return guard ? ERR_GUARDED : ERR_NONE;
+	who = caller_of(call, &caller);
+	if (guard == GUARD_LOGIN)
+		error = rights_check(server.store, who, right_login, NULL);
+	return error ? : rights_check(server.store, who, right, request);
+}
+
+enum error call_check_guard(struct call *call)
+{
+	return call->identity.guard ? call_check(call, right_none, NULL) : ERR_NONE;
+}
+
+bool call_guard_is_in_doubt(struct call *call)
+{
+	return call->identity.guard && (!server.serving || call_check_guard(call));
 }
 
 enum error call_may(struct call *call, struct span span, enum access access)
@@ -121,6 +92,12 @@ void job_needs_root(struct job *job)
 
 static void recheck(struct call *call)
 {
+	/* U9. The store may only be behind, so the client may ask again. */
+	if (call->is_stream && call->identity.guard && !server.store->logins.enabled) {
+		call->closes = true;
+		call_end(call, CODE_UNAVAILABLE, "%s", error_text(ERR_GUARDED));
+		job_end(call);
+	}
 	if (call->job && call->job->recheck && !call->ended)
 		call->job->recheck(call->job);
 }
@@ -132,6 +109,8 @@ void callers_recheck(void)
 	const struct store *s = server.store;
 
 	if (!s || !s->logins.enabled) {
+		if (s && revision)
+			calls_visit(recheck);
 		revision = 0;
 	} else if (revision != s->logins.revision || cluster != s->state.cluster) {
 		revision = s->logins.revision;

@@ -280,6 +280,16 @@ bool method_is_meant(const struct call *call)
 	return call->is_grpc || after(call->path, "/v3/") || after(call->path, "/v3beta/");
 }
 
+/* U9. Patroni asks for the members before it logs in. */
+static enum guard guard_of(const struct method *m)
+{
+	if (m->serve == health_check_serve || m->serve == health_watch_serve)
+		return GUARD_NONE;
+	if (m->serve == authenticate_serve || m->serve == status_serve || m->serve == members_serve)
+		return GUARD_LOGINS_ON;
+	return GUARD_LOGIN;
+}
+
 void method_begin(struct call *call)
 {
 	const char *path = call->path;
@@ -312,7 +322,7 @@ void method_begin(struct call *call)
 	else
 		call->lane = m->entry ? LANE_WRITE : LANE_READ;
 	call->conn->stays = !call->is_grpc || after(path, "/paxoskv.");
-	caller_begin(call);
+	caller_begin(call, guard_of(m));
 	if (call->needs_leader && !group_has_leader())
 		call_fail(call, ERR_NO_LEADER);
 }
@@ -367,10 +377,21 @@ static void submit_checked(struct call *call, const void *request)
 		submit(call, request);
 }
 
-/* U2. A stream of watches goes on after a refusal, so it checks each watch itself. */
+/* A stream of watches goes on after a refusal. Clients expect that of an old token, too. */
+static bool checks_itself(struct call *call)
+{
+	enum error error;
+
+	if (call->method->serve != watch_serve)
+		return false;
+	error = call_check_guard(call);
+	return !error || error == ERR_TOKEN;
+}
+
+/* U2 */
 static void serve_checked(struct call *call, const void *request)
 {
-	if (call->method->serve == watch_serve || admit(call, request))
+	if (checks_itself(call) || admit(call, request))
 		call->method->serve(call, request);
 }
 
@@ -383,6 +404,8 @@ static bool is_in_doubt(struct call *call, const void *request, enum way way)
 {
 	const struct method *m = call->method;
 
+	if (call_guard_is_in_doubt(call))
+		return true;
 	if (m->right == right_none)
 		return false;
 	if ((way != AT_ONCE || m->is_stream || !server.serving) && caller_may_be_ahead(call))
@@ -430,6 +453,7 @@ size_t method_take(struct call *call, struct bytes message)
 	void *request = wire_unpack(&arena, m->takes, message, &error);
 	const size_t kept = arena.size;
 
+	caller_note_request(call);
 	requests[m - methods]++;
 	server.counts.received += message.length;
 	if (!error && has_zero_in_text(m->takes, message))

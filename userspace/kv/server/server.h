@@ -28,7 +28,7 @@ struct server_options {
 	const char *data;		/* NULL = the default */
 	uint64_t progress_interval;
 	const char *version;		/* of etcd's API; clients choose their features by it */
-	uint64_t token_ttl;		/* seconds */
+	uint64_t token_ttl, token_idle;	/* seconds, 0 = no limit */
 };
 
 /* For the metrics, since the start. */
@@ -217,19 +217,32 @@ void hashing_add(struct call *call, const void *request, const char *password, c
 void hashing_close(void);
 
 /* caller.c */
-void caller_begin(struct call *call);
+/* @guard counts only at a guarded address. */
+void caller_begin(struct call *call, enum guard guard);
+/* Each request of a stream is a use of its token. */
+void caller_note_request(struct call *call);
 /* Fills and returns @caller, or returns NULL if the call shows no name. */
 Kv__Caller *caller_of(struct call *call, Kv__Caller *caller);
 /* The call has a token that the store may not know yet. */
 bool caller_may_be_ahead(struct call *call);
-/* Both return the refusal that the call would get now. */
+/* The guard lets the call pass only after a barrier, if at all. */
+bool call_guard_is_in_doubt(struct call *call);
+/* These three return the refusal that the call would get now. */
+enum error call_check_guard(struct call *call);
 enum error call_check(struct call *call, right_cb right, const void *request);
 enum error call_may(struct call *call, struct span span, enum access access);
 void callers_recheck(void);
 /* For &job.recheck. */
 void job_needs_root(struct job *job);
+
+/* token.c */
 /* Returns a text from malloc(). */
 char *token_make(const Kv__Account *user);
+bool token_is_well_formed(const char *text);
+/* Fills @id from its token, if that is signed and in time. This is a use. */
+void token_verify(struct identity *id, bool may_be_idle);
+/* Extends the token's life. Returns false instead if the token has been idle for too long. */
+bool token_use(const struct token_life *life);
 
 /* health.c */
 void health_check_serve(struct call *call, const void *request);

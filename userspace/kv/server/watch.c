@@ -431,6 +431,17 @@ static void send_denials(struct watch_stream *s)
 	}
 }
 
+/* After Unavailable, etcd's Go client logs in and resumes. It takes the usual codes as final. */
+static void end_refused(struct call *call, enum error error)
+{
+	const bool resumes = call->is_grpc && error != ERR_DENIED;
+
+	refusal_note(REFUSED_RIGHT, call->conn, NULL);
+	call->closes = true;
+	call_end(call, resumes ? CODE_UNAVAILABLE : error_code(error), "%s", error_text(error));
+	job_end(call);
+}
+
 /* U5. A client that must log in again needs a new stream, and so does one within a message. */
 static void stream_recheck(struct job *job)
 {
@@ -444,11 +455,8 @@ static void stream_recheck(struct job *job)
 			continue;
 		if (s->busy && w == TAILQ_FIRST(&s->behind))
 			s->busy = job->call->owed || s->batch.follows_fragment;
-		if (error != ERR_DENIED || (s->busy && w == TAILQ_FIRST(&s->behind))) {
-			job->call->closes = true;
-			call_fail(job->call, error);
-			return job_end(job->call);
-		}
+		if (error != ERR_DENIED || (s->busy && w == TAILQ_FIRST(&s->behind)))
+			return end_refused(job->call, error);
 		set_state(w, INACTIVE);
 		w->denied = true;
 		s->owes_denials = true;

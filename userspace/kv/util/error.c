@@ -59,6 +59,9 @@ static const struct {
 	[ERR_NO_ROOT] = { CODE_PRECONDITION, "etcdserver: root user does not exist" },
 	[ERR_NO_ROOT_ROLE] = { CODE_PRECONDITION, "etcdserver: root user does not have root role" },
 	[ERR_MANAGEMENT] = { CODE_INVALID, "etcdserver: invalid auth management" },
+	[ERR_GUARDED] = { CODE_PRECONDITION,
+		"paxos-kv: this address answers only probes while logins are off: switch them on over loopback"
+	},
 	[ERR_NAME] = { CODE_INVALID, "paxos-kv: a user or role has a name of more than 255 bytes" },
 	[ERR_ZERO_BYTE] = { CODE_INVALID, "paxos-kv: a name or a password has a zero byte" },
 	[ERR_LONG_PASSWORD] = { CODE_INVALID, "paxos-kv: the password has more than 72 bytes" },
