@@ -50,6 +50,33 @@ def http1_takes_each_form_of_a_request():
         assert statuses(group[1], begin + b"Content-Length: 3\r\n" + chunked + b"\r\n") == [400]
 
 
+def http1_refuses_a_bare_cr_outside_the_data():
+    begin = b"POST /v3/kv/range HTTP/1.1\r\n"
+    chunked = begin + b"Transfer-Encoding: chunked\r\n\r\n"
+    body = b'{\r"key":"YQ=="}'
+    lines = (b"\r\n\r", begin[:-1], begin + b"A:\r", begin + b"A: b\r", begin + b"\r",
+             chunked + b"1\r", chunked + b"1;a\r", chunked + b"1\r\n{\r", chunked + b"0\r\nA:\r")
+    with Group(1) as group:
+        for line in lines:
+            for pieces in ([line + b"G"], [line, b"G"]):
+                assert statuses(group[1], *pieces) == [400], pieces
+        assert group[1].refusals() == {"protocol": 2 * len(lines)}
+        assert statuses(group[1], post(b"kv/range", body + b"\r") + chunked + b"2\r\n" + body[:2] +
+                        b"\r\nd\r\n" + body[2:] + b"\r\n0\r\n\r\n") == [200, 200]
+
+
+def txn_may_have_4095_operations_in_all():
+    def nested(count):
+        puts = [{"request_put": {"key": b"%d" % number}} for number in range(count)]
+        return [{"request_txn": {"success": puts[first::64]}} for first in range(64)]
+
+    with Group(1) as group:
+        for client in (group[1], Gateway(group[1].url)):
+            assert client.call("Txn", success=nested(4095 - 64))["succeeded"]
+            refuses(3, "etcdserver: too many operations in txn request", client.call, "Txn",
+                    success=nested(4096 - 64))
+
+
 def urls_need_scheme_host_and_port():
     for url in ("localhost:1", "ftp://localhost:1", "http://localhost", "http://localhost:65536",
                 "http://localhost:1/", "http://::1:1", "http://:1"):
@@ -196,6 +223,7 @@ def server_that_stops_warns_its_clients_and_answers_their_calls():
 
 ktap.run([server_that_stops_warns_its_clients_and_answers_their_calls,
           http1_takes_each_form_of_a_request, urls_need_scheme_host_and_port,
+          http1_refuses_a_bare_cr_outside_the_data, txn_may_have_4095_operations_in_all,
           server_that_starts_attracts_no_calls,
           server_without_its_group_sends_clients_away_and_keeps_their_watches,
           leaked_connections_yield_to_another_address, idle_connections_yield_to_their_own_address,

@@ -16,6 +16,7 @@ struct exchange {
 	struct buffer name, value;	/* of the header line that is being read */
 	struct buffer later;		/* input after the call's request */
 	size_t overhead;		/* bytes since the request began, or since its last data */
+	uint64_t data_left;		/* bytes of the body or its chunk; all else is lines */
 	bool in_body;			/* or in its trailer */
 	bool after_cr;
 	bool expects;			/* the client waits for "100 Continue" */
@@ -73,6 +74,7 @@ static int on_header_end(llhttp_t *parser)
 	struct exchange *x = parser->data;
 
 	x->in_body = true;
+	x->data_left = parser->content_length;
 	call_header(x->call, text_bytes(":method"), text_bytes(llhttp_method_name(parser->method)));
 	/* The server may decline an upgrade, and then reads the body as usual. */
 	parser->upgrade = 0;
@@ -83,11 +85,20 @@ static int on_header_end(llhttp_t *parser)
 	return 0;
 }
 
+static int on_chunk(llhttp_t *parser)
+{
+	struct exchange *x = parser->data;
+
+	x->data_left = parser->content_length;
+	return 0;
+}
+
 static int on_body(llhttp_t *parser, const char *data, size_t length)
 {
 	struct exchange *x = parser->data;
 
 	x->overhead = 0;
+	x->data_left -= MIN(x->data_left, length);
 	call_input(x->call, (struct bytes){ (const uint8_t *)data, length });
 	return 0;
 }
@@ -97,6 +108,7 @@ static int on_end(llhttp_t *parser)
 	struct exchange *x = parser->data;
 
 	x->overhead = 0;
+	x->data_left = 0;
 	x->in_body = false;
 	x->has_request = true;
 	call_input_end(x->call);
@@ -104,18 +116,31 @@ static int on_end(llhttp_t *parser)
 }
 
 /*
- * Scripts end the lines of a header with a bare LF, which etcd takes and llhttp does not. Supplies
- * the CR if @b begins with such a LF, and returns the bytes up to the next one.
+ * Returns the bytes of @b that belong to the present line, or 0 if that has a bare CR. llhttp 8
+ * would end the line there, and so see other requests than a proxy before the server does.
  */
-static size_t mend_line(struct exchange *x, struct bytes b)
+static size_t take_line(struct exchange *x, struct bytes b)
 {
-	const uint8_t *next = memchr(b.data + 1, '\n', b.length - 1);
+	const uint8_t *lf = memchr(b.data, '\n', b.length);
+	const size_t length = lf ? (size_t)(lf - b.data) : b.length;
+	const uint8_t *cr = memchr(b.data, '\r', length);
 
-	next = next ? : b.data + b.length;
-	if (*b.data == '\n' && !x->after_cr)
+	if (length && (x->after_cr || (cr && cr != b.data + length - 1)))
+		return 0;
+	/* Scripts end the lines of a header with a bare LF, which etcd takes but not llhttp. */
+	if (!length && !x->after_cr && !x->in_body)
 		llhttp_execute(&x->parser, "\r", 1);
-	x->after_cr = next[-1] == '\r';
-	return (size_t)(next - b.data);
+	x->after_cr = cr && !lf;
+	return length + (lf && (cr || !length));
+}
+
+static bool refuse(struct exchange *x, const char *why)
+{
+	refusal_note(REFUSED_PROTOCOL, x->conn, why);
+	if (!x->call || !x->call->head_sent)
+		buffer_add_text(conn_out(x->conn),
+				"HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
+	return false;
 }
 
 /* Reads up to the end of one request. Returns false if the input is not HTTP. */
@@ -128,7 +153,9 @@ static bool parse(struct exchange *x, struct bytes *b)
 		return true;
 	/* llhttp has no limit of its own. */
 	while (!rc && b->length && x->overhead < HEADER_MAX) {
-		length = x->in_body ? b->length : mend_line(x, *b);
+		length = x->data_left ? (size_t)MIN(x->data_left, b->length) : take_line(x, *b);
+		if (!length)
+			return refuse(x, "a line has a CR without a LF");
 		length = MIN(length, HEADER_MAX - x->overhead);
 		x->overhead += length;
 		rc = llhttp_execute(&x->parser, (const char *)b->data, length);
@@ -138,12 +165,7 @@ static bool parse(struct exchange *x, struct bytes *b)
 	}
 	if (rc == HPE_PAUSED || (!rc && !b->length))
 		return true;
-	refusal_note(REFUSED_PROTOCOL, x->conn,
-		     rc ? llhttp_get_error_reason(&x->parser) : "the header is too long");
-	if (!x->call || !x->call->head_sent)
-		buffer_add_text(conn_out(x->conn),
-				"HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
-	return false;
+	return refuse(x, rc ? llhttp_get_error_reason(&x->parser) : "the header is too long");
 }
 
 static void http1_open(struct conn *c)
@@ -152,7 +174,7 @@ static void http1_open(struct conn *c)
 		.on_message_begin = on_begin, .on_url = on_value, .on_url_complete = on_line_end,
 		.on_header_field = on_name, .on_header_value = on_value,
 		.on_header_value_complete = on_line_end, .on_headers_complete = on_header_end,
-		.on_body = on_body, .on_message_complete = on_end,
+		.on_chunk_header = on_chunk, .on_body = on_body, .on_message_complete = on_end,
 	};
 	struct exchange *x = allocate(sizeof(*x));
 
