@@ -10,6 +10,7 @@
 #define UNSENT_EASY	(64 * MIB)	/* with more in all calls, each gets less room */
 #define UNSENT_MAX	(128 * MIB)	/* with more, none gets any */
 #define CONN_SHARE	(4 * MIB)	/* for one connection, between these two */
+#define KEPT_MAX	(32 * MIB)	/* with more, no call gets room if it needs memory */
 #define PART_MAX	(256 * KIB)
 #define CALLS_MAX	65536
 #define UNREAD_TIME	(60 * SECOND)
@@ -19,8 +20,8 @@ const struct call_server *call_server;
 
 static LIST_HEAD(, call) calls;
 static TAILQ_HEAD(, call) starved = TAILQ_HEAD_INITIALIZER(starved);
-static size_t n_calls, buffered, all_unsent;
-/* Like all_unsent, with a bound for each call, so that one long answer stops no watch or list. */
+static size_t n_calls, buffered, all_kept;
+/* Each call counts only up to a bound, so that one long answer stops no watch or list. */
 static size_t bounded_unsent;
 static uint64_t all_sent;
 static bool has_new_room;
@@ -49,7 +50,6 @@ static void recount(struct call *c)
 	buffered += memory_of(c) - c->charged;
 	c->charged = memory_of(c);
 	c->conn->unsent += unsent - c->unsent;
-	all_unsent += unsent - c->unsent;
 	has_new_room |= unsent < c->unsent;
 	c->unsent = unsent;
 }
@@ -67,8 +67,15 @@ static void set_want(struct call *c, enum want want)
 
 static bool has_share(const struct call *c)
 {
-	return (c->sends_whole ? all_unsent : bounded_unsent) <
-	       (c->conn->unsent < CONN_SHARE ? UNSENT_MAX : UNSENT_EASY);
+	return bounded_unsent < (c->conn->unsent < CONN_SHARE ? UNSENT_MAX : UNSENT_EASY) &&
+	       (!c->needs_memory || all_kept < KEPT_MAX);
+}
+
+void call_keep(struct call *c, size_t bytes)
+{
+	all_kept += bytes - c->kept;
+	has_new_room |= bytes < c->kept;
+	c->kept = bytes;
 }
 
 size_t call_room(struct call *c)
@@ -171,6 +178,8 @@ void call_close(struct call *c)
 	buffer_free(&c->in);
 	buffer_free(&c->out);
 	recount(c);
+	if (c->writer.inner)
+		json_abandon(&c->writer);
 	c->conn = NULL;
 	free(c->path);
 	free(c->message);
@@ -273,6 +282,8 @@ static void add_part(struct call *c, struct bytes part)
 	all_sent += part.length;
 	if (c->encoding == AS_GRPC) {
 		buffer_add(&c->out, part.data, part.length);
+	} else if (!c->owed && !c->is_stream && !c->writer.began && !c->writer.inner) {
+		json_from_wire(c->gives, part, &c->out);
 	} else {
 		json_add_part(&c->writer, c->gives, part, &c->out);
 		if (!c->owed)
@@ -385,6 +396,9 @@ void call_end(struct call *c, enum code outcome, const char *format, ...)
 	begin_response(c, c->encoding == AS_GRPC ? 200 : status_of(outcome));
 	if (outcome && c->encoding != AS_GRPC && c->verb != VERB_HEAD)
 		add_json_error(c);
+	/* The call stays open while its client does not read, but the server can free its part. */
+	if (c->kept)
+		offer_room(c);
 	recount(c);
 	wake(c);
 }
@@ -400,6 +414,7 @@ void call_fail(struct call *c, enum error error)
 		{ ERR_LOGIN, REFUSED_PASSWORD }, { ERR_NO_PASSWORD, REFUSED_PASSWORD },
 		{ ERR_USER_EMPTY, REFUSED_RIGHT }, { ERR_TOKEN, REFUSED_RIGHT },
 		{ ERR_DENIED, REFUSED_RIGHT }, { ERR_GUARDED, REFUSED_RIGHT },
+		{ ERR_OVERTAKEN, REFUSED_OVERTAKEN },
 	};
 	size_t i;
 
@@ -430,9 +445,10 @@ static bool waits_for_server(const struct call *c)
 
 static uint64_t patience_with(const struct call *c)
 {
-	const bool hogs = !TAILQ_EMPTY(&starved) && c->unsent >= CALL_SHORT && !has_share(c);
+	const bool hogs = (c->unsent >= CALL_SHORT && !has_share(c)) ||
+			  (c->kept >= CALL_SHORT && all_kept >= KEPT_MAX);
 
-	return hogs ? HOGGING_TIME : UNREAD_TIME;
+	return hogs && !TAILQ_EMPTY(&starved) ? HOGGING_TIME : UNREAD_TIME;
 }
 
 void calls_tick(uint64_t now, bool leaderless)

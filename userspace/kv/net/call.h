@@ -63,7 +63,7 @@ struct call {
 	bool is_stream;
 	bool takes_one;			/* only its answers are a stream */
 	bool lasts;			/* it is no stream, but may wait for ever */
-	bool sends_whole;		/* its answer may be long, and cannot go in parts */
+	bool needs_memory;		/* its next step may keep much: see call_keep() */
 	const struct method *method;
 	uint64_t barrier;		/* the last one that a request has needed, 0 = none */
 	uint64_t began;
@@ -89,6 +89,7 @@ struct call {
 	char *message;
 	size_t charged;			/* bytes of memory in the total of all calls */
 	size_t unsent;			/* of these for @out, also in &conn.unsent */
+	size_t kept;			/* see call_keep() */
 	uint64_t unread_since;		/* the client has taken none of @out, 0 = it has */
 	enum want wants;
 
@@ -131,11 +132,13 @@ void call_took_input(struct call *c);
 
 /* For the server. After the end of a call, these do nothing. */
 void call_send(struct call *c, struct bytes message);
-/* One message of @length bytes in parts, each of whole fields: see json_add_part(). */
+/* One message of @length bytes in parts: see json_add_part(). */
 void call_send_begin(struct call *c, size_t length);
 void call_send_part(struct call *c, struct bytes part);
 /* The bytes that the server may send now, give or take a record. After 0, "drained" follows. */
 size_t call_room(struct call *c);
+/* The server keeps @bytes for the rest of the answer. Calls that need memory may wait for them. */
+void call_keep(struct call *c, size_t bytes);
 __printf(3, 4) void call_end(struct call *c, enum code outcome, const char *format, ...);
 void call_fail(struct call *c, enum error error);
 void call_page(struct call *c, unsigned int status, const char *type, struct bytes body);

@@ -11,6 +11,13 @@
 #define VALUES_MAX	131072	/* in a request; jansson takes up to 250 bytes for each */
 #define EXACT_MAX	0x1p53	/* a double has all integers up to this */
 
+/* An inner message that began in one part, and ends in a later one. */
+struct json_inner {
+	struct json_inner *outer;
+	const ProtobufCFieldDescriptor *field;
+	uint64_t left;	/* bytes, without those of a message that is open within it */
+};
+
 static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 size_t json_scan(struct json_scan *scan, struct bytes text)
@@ -292,9 +299,26 @@ static void value_from_wire(const ProtobufCFieldDescriptor *type, const struct f
 	}
 }
 
-/* The fields of @part may be in any order, so each gets a pass of its own. */
-void json_add_part(struct json_writer *o, const ProtobufCMessageDescriptor *type, struct bytes part,
-		   struct buffer *out)
+static void note_member(struct json_writer *o, const ProtobufCFieldDescriptor *field)
+{
+	o->array = field->label == PROTOBUF_C_LABEL_REPEATED ? field : NULL;
+	o->began = true;
+}
+
+static void begin_value(struct json_writer *o, const ProtobufCFieldDescriptor *field,
+			struct buffer *out)
+{
+	if (o->array == field)
+		return buffer_add_text(out, ",");
+	buffer_add_text(out, o->array ? "],\"" : o->began ? ",\"" : "{\"");
+	note_member(o, field);
+	buffer_add_text(out, field->name);
+	buffer_add_text(out, o->array ? "\":[" : "\":");
+}
+
+/* The fields may be in any order, so each gets a pass of its own. Skips one that is incomplete. */
+static void add_fields(struct json_writer *o, const ProtobufCMessageDescriptor *type,
+		       struct bytes fields, struct buffer *out)
 {
 	/* An array that the last part has left open goes on first. */
 	const size_t first = o->array ? (size_t)(o->array - type->fields) : 0;
@@ -303,20 +327,12 @@ void json_add_part(struct json_writer *o, const ProtobufCMessageDescriptor *type
 
 	for (i = first; i < first + type->n_fields; i++) {
 		const ProtobufCFieldDescriptor *known = &type->fields[i % type->n_fields];
-		struct bytes rest = part;
+		struct bytes rest = fields;
 
 		while (wire_next(&rest, &f)) {
 			if (f.id != known->id)
 				continue;
-			if (o->array == known) {
-				buffer_add_text(out, ",");
-			} else {
-				buffer_add_text(out, o->array ? "],\"" : o->began ? ",\"" : "{\"");
-				o->array = known->label == PROTOBUF_C_LABEL_REPEATED ? known : NULL;
-				o->began = true;
-				buffer_add_text(out, known->name);
-				buffer_add_text(out, o->array ? "\":[" : "\":");
-			}
+			begin_value(o, known, out);
 			value_from_wire(known, &f, out);
 			if (!o->array)
 				break;
@@ -324,10 +340,74 @@ void json_add_part(struct json_writer *o, const ProtobufCMessageDescriptor *type
 	}
 }
 
+/* Opens the incomplete message at the start of @part. */
+static void enter_inner(struct json_writer *o, const ProtobufCMessageDescriptor *type,
+			struct bytes *part, struct buffer *out)
+{
+	struct json_inner *inner = allocate(sizeof(*inner));
+	const size_t before = part->length;
+	uint32_t id;
+
+	if (wire_enter(part, &id, &inner->left))
+		inner->field = protobuf_c_message_descriptor_get_field(type, id);
+	if (!inner->field || inner->field->type != PROTOBUF_C_TYPE_MESSAGE)
+		die(EXIT_FAILED, "a part of a %s ends within a value", type->short_name);
+	begin_value(o, inner->field, out);
+	inner->outer = o->inner;
+	if (inner->outer)
+		inner->outer->left -= before - part->length + inner->left;
+	*o = (struct json_writer){ .inner = inner };
+}
+
+static void leave_inner(struct json_writer *o)
+{
+	struct json_inner *inner = o->inner;
+
+	note_member(o, inner->field);
+	o->inner = inner->outer;
+	free(inner);
+}
+
+void json_add_part(struct json_writer *o, const ProtobufCMessageDescriptor *type, struct bytes part,
+		   struct buffer *out)
+{
+	while (part.length) {
+		const ProtobufCMessageDescriptor *open = type;
+		struct bytes rest = part;
+		struct field f;
+		size_t taken;
+
+		if (o->inner) {
+			open = o->inner->field->descriptor;
+			rest.length = (size_t)MIN(rest.length, o->inner->left);
+		}
+		add_fields(o, open, rest, out);
+		while (wire_next(&rest, &f))
+			;
+		taken = (size_t)(rest.data - part.data);
+		part = (struct bytes){ rest.data, part.length - taken };
+		if (o->inner)
+			o->inner->left -= taken;
+		if (rest.length)
+			enter_inner(o, open, &part, out);
+		while (o->inner && !o->inner->left) {
+			json_end(o, out);
+			leave_inner(o);
+		}
+	}
+}
+
 void json_end(struct json_writer *o, struct buffer *out)
 {
 	buffer_add_text(out, o->array ? "]}" : o->began ? "}" : "{}");
-	*o = (struct json_writer){ NULL };
+	o->array = NULL;
+	o->began = false;
+}
+
+void json_abandon(struct json_writer *o)
+{
+	while (o->inner)
+		leave_inner(o);
 }
 
 void json_from_wire(const ProtobufCMessageDescriptor *type, struct bytes message,
@@ -335,6 +415,6 @@ void json_from_wire(const ProtobufCMessageDescriptor *type, struct bytes message
 {
 	struct json_writer o = { NULL };
 
-	json_add_part(&o, type, message, out);
+	add_fields(&o, type, message, out);
 	json_end(&o, out);
 }

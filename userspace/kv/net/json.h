@@ -15,6 +15,7 @@ struct json_scan {
 struct json_writer {
 	const ProtobufCFieldDescriptor *array;	/* that is open, or NULL */
 	bool began;
+	struct json_inner *inner;		/* the innermost open message, NULL = none */
 };
 
 /* Returns the length of the first value of @text, and starts anew; or 0 if it is not complete. */
@@ -24,10 +25,15 @@ size_t json_scan(struct json_scan *scan, struct bytes text);
 char *json_to_wire(const ProtobufCMessageDescriptor *type, struct bytes text, struct buffer *out);
 void json_from_wire(const ProtobufCMessageDescriptor *type, struct bytes message,
 		    struct buffer *out);
-/* The items of an array must follow each other, after fields with lower numbers only. */
+/*
+ * A part ends between two fields, which may be those of an inner message. The items of an array
+ * must follow each other, after fields with lower numbers only.
+ */
 void json_add_part(struct json_writer *o, const ProtobufCMessageDescriptor *type, struct bytes part,
 		   struct buffer *out);
 void json_end(struct json_writer *o, struct buffer *out);
+/* Frees a writer that has not got all its parts. */
+void json_abandon(struct json_writer *o);
 void json_add_string(struct buffer *out, struct bytes text);
 
 #endif /* KV_JSON_H */

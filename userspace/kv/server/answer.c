@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Answers that are made in one step, and the header of all answers. */
+/* Answers that are made in one step, but for their gaps, and the header of all answers. */
+#include <stdlib.h>
+
 #include "server.h"
+#include "store/outline.h"
+
+/* The job that fills the gaps of an answer. */
+struct filling {
+	struct job job;
+	struct outline *outline;
+};
 
 static struct answer answer;
 
@@ -18,8 +27,54 @@ void header_add(struct buffer *out, int64_t revision)
 struct answer *answer_begin(void)
 {
 	buffer_clear(&answer.bytes);
+	if (answer.outline) {
+		outline_free(answer.outline);
+		answer.outline = NULL;
+	}
 	answer.visits = 0;
+	answer.allows_gaps = true;
 	return &answer;
+}
+
+static bool filling_step(struct job *job, struct answer *part, size_t room)
+{
+	struct outline *o = container_of(job, struct filling, job)->outline;
+	const bool has_begun = o->measured;
+	const enum error error = outline_step(o, server.store, part, STEP_VISITS, room);
+
+	if (error) {
+		call_fail(job->call, error);
+		return false;
+	}
+	call_keep(job->call, o->selection.keys.room);
+	job->call->needs_memory = outline_needs_memory(o);
+	if (o->measured && !has_begun)
+		call_send_begin(job->call, o->length);
+	call_send_part(job->call, buffer_bytes(&part->bytes));
+	return !o->written;
+}
+
+static void filling_free(struct job *job)
+{
+	struct filling *f = container_of(job, struct filling, job);
+
+	outline_free(f->outline);
+	call_keep(job->call, 0);
+	call_release(job->call);
+	free(f);
+}
+
+/* The outline has copies of the request's ranges, so the call keeps its place in its lane. */
+static void filling_begin(struct call *call)
+{
+	struct filling *f = allocate(sizeof(*f));
+
+	f->job = (struct job){ .call = call, .step = filling_step, .free = filling_free };
+	f->outline = outline_take(&answer, call->gives);
+	call->job = &f->job;
+	call->needs_memory = outline_needs_memory(f->outline);
+	call_hold(call);
+	job_wake(&f->job);
 }
 
 void answer_send(struct call *call, enum error error)
@@ -34,7 +89,10 @@ void answer_send(struct call *call, enum error error)
 		call_fail(call, error ? : ERR_LONG_ANSWER);
 	} else {
 		header_add(&answer.bytes, server.store->state.revision);
-		call_send(call, buffer_bytes(&answer.bytes));
+		if (answer.outline && !call->ended)
+			filling_begin(call);
+		else
+			call_send(call, buffer_bytes(&answer.bytes));
 	}
 	answer_begin();
 }

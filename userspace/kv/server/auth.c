@@ -213,50 +213,71 @@ void role_revoke_serve(struct call *call, const void *request)
 	submit(call, c);
 }
 
-void user_get_serve(struct call *call, const void *request)
+static enum error user_query(const void *request, struct answer *a)
 {
 	const struct account *user = account_find(&server.store->logins.users,
 						  ((const Kv__Named *)request)->name);
 	Kv__RolesResponse response = KV__ROLES_RESPONSE__INIT;
 
 	if (!user)
-		return call_fail(call, ERR_NO_USER);
+		return ERR_NO_USER;
 	response.roles = user->record->roles;
 	response.n_roles = user->record->n_roles;
-	send_message(call, &response);
+	wire_pack(&a->bytes, &response);
+	return ERR_NONE;
 }
 
-void role_get_serve(struct call *call, const void *request)
+void user_get_serve(struct call *call, const void *request)
+{
+	query_serve(call, request, user_query, right_user_get);
+}
+
+static enum error role_query(const void *request, struct answer *a)
 {
 	const struct account *role = account_find(&server.store->logins.roles,
 						  ((const Kv__RoleName *)request)->role);
 	Kv__RightsResponse response = KV__RIGHTS_RESPONSE__INIT;
 
 	if (!role)
-		return call_fail(call, ERR_NO_ROLE);
+		return ERR_NO_ROLE;
 	response.perm = role->record->rights;
 	response.n_perm = role->record->n_rights;
-	send_message(call, &response);
+	wire_pack(&a->bytes, &response);
+	return ERR_NONE;
 }
 
-static void send_names(struct call *call, const struct tree *accounts)
+void role_get_serve(struct call *call, const void *request)
 {
-	struct answer *a = answer_begin();
+	query_serve(call, request, role_query, right_role_get);
+}
+
+static enum error add_names(const struct tree *accounts, struct answer *a)
+{
 	const struct node *n;
 
-	for (n = accounts->first; n; n = n->next)
+	for (n = accounts->first; n && !answer_is_full(a); n = n->next)
 		wire_bytes(&a->bytes, F_LIST, text_bytes(account_of(n)->record->name));
-	answer_send(call, ERR_NONE);
+	return ERR_NONE;
+}
+
+static enum error users_query(const void *request, struct answer *a)
+{
+	(void)request;
+	return add_names(&server.store->logins.users, a);
 }
 
 void user_list_serve(struct call *call, const void *request)
 {
+	query_serve(call, request, users_query, NULL);
+}
+
+static enum error roles_query(const void *request, struct answer *a)
+{
 	(void)request;
-	send_names(call, &server.store->logins.users);
+	return add_names(&server.store->logins.roles, a);
 }
 
 void role_list_serve(struct call *call, const void *request)
 {
-	(void)request;
-	send_names(call, &server.store->logins.roles);
+	query_serve(call, request, roles_query, NULL);
 }

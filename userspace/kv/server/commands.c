@@ -165,7 +165,7 @@ struct answer *command_answer(void *command)
 {
 	const struct command *c = command;
 
-	return c && c->call && !c->call->ended ? answer_begin() : NULL;
+	return c && c->call && !c->call->ended && !c->then ? answer_begin() : NULL;
 }
 
 /* The store lacks the format of the command. */

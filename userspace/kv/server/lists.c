@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Reads whose answers may be long. Each is tried at once, and becomes a job if its answer is not
- * short. A Range in the order of the keys then has a cursor. Any other answer is made in one step.
+ * short. A Range in the order of the keys then has a cursor, and a sorted one an outline.
+ * Leases and accounts have no history, so their lists are made in one step, and sent in parts.
  */
 #include <stdlib.h>
 
 #include "server.h"
 #include "store/cursor.h"
+#include "store/outline.h"
 
 #define PROMPT_BYTES	(64 * KIB)	/* a longer answer waits for a step of its own */
 
@@ -18,12 +20,8 @@ struct list {
 	right_cb right;
 	struct cursor cursor;
 	struct buffer header;	/* until it is sent */
+	struct buffer rest;	/* of an answer that was made in one step */
 };
-
-static enum error ask(query_cb query, const void *request, struct answer *a)
-{
-	return server.store->state.importing ? ERR_IMPORTING : query(request, a);
-}
 
 /* Returns false, and sends nothing, if the answer is not short. */
 static bool answer_short(struct call *call, const void *request, query_cb query)
@@ -33,7 +31,8 @@ static bool answer_short(struct call *call, const void *request, query_cb query)
 	bool is_short;
 
 	a->is_trial = true;
-	error = ask(query, request, a);
+	a->allows_gaps = false;
+	error = query(request, a);
 	is_short = error || !answer_is_full(a);
 	a->is_trial = false;
 	if (is_short)
@@ -49,7 +48,9 @@ static void list_free(struct job *job)
 
 	cursor_close(&l->cursor);
 	buffer_free(&l->header);
+	buffer_free(&l->rest);
 	arena_free(&l->arena);
+	call_keep(job->call, 0);
 	call_release(job->call);
 	free(l);
 }
@@ -65,19 +66,41 @@ static struct list *list_new(struct call *call, const void *request, step_cb ste
 	return l;
 }
 
+static bool rest_step(struct job *job, struct answer *part, size_t room)
+{
+	struct list *l = container_of(job, struct list, job);
+	struct bytes later = buffer_bytes(&l->rest), now = { later.data };
+	struct field f;
+
+	while (now.length < room && wire_next(&later, &f))
+		now.length = l->rest.length - later.length;
+	part->visits += now.length / 128;
+	call_send_part(job->call, now);
+	buffer_consume(&l->rest, now.length);
+	return l->rest.length;
+}
+
 static bool whole_step(struct job *job, struct answer *part, size_t room)
 {
-	const struct list *l = container_of(job, struct list, job);
-	struct answer *a = answer_begin();
+	struct list *l = container_of(job, struct list, job);
+	struct answer a = { .visits = 0 };
 	/* U4: the answer is of this moment, and so must the rights be. */
-	const enum error error = !server.serving ? ERR_REPLACED :
-				 call_check(job->call, l->right, l->request) ? :
-				 ask(l->query, l->request, a);
+	enum error error = server.serving ? call_check(job->call, l->right, l->request) :
+					    ERR_REPLACED;
 
-	(void)room;
-	part->visits += a->visits + a->bytes.length / 128;
-	answer_send(job->call, error);
-	return false;
+	header_add(&a.bytes, server.store->state.revision);
+	error = error ? : l->query(l->request, &a);
+	l->rest = a.bytes;
+	part->visits += a.visits + a.bytes.length / 128;
+	if (error || answer_is_full(&a)) {
+		call_fail(job->call, error ? : ERR_LONG_ANSWER);
+		return false;
+	}
+	job->call->needs_memory = false;
+	call_keep(job->call, l->rest.room);
+	call_send_begin(job->call, l->rest.length);
+	job->step = rest_step;
+	return rest_step(job, part, room);
 }
 
 void query_serve(struct call *call, const void *request, query_cb query, right_cb right)
@@ -89,7 +112,7 @@ void query_serve(struct call *call, const void *request, query_cb query, right_c
 	l = list_new(call, request, whole_step);
 	l->query = query;
 	l->right = right;
-	call->sends_whole = true;
+	call->needs_memory = true;
 	job_resume(call);
 }
 
@@ -122,7 +145,7 @@ static bool cursor_step(struct job *job, struct answer *part, size_t room)
 
 static enum error range_query(const void *request, struct answer *a)
 {
-	return range_read(server.store, request, a);
+	return server.store->state.importing ? ERR_IMPORTING : range_read(server.store, request, a);
 }
 
 void range_serve(struct call *call, const void *request)
@@ -130,7 +153,7 @@ void range_serve(struct call *call, const void *request)
 	struct list *l;
 
 	if (range_needs_sort(request))
-		return query_serve(call, request, range_query, right_range);
+		return answer_send(call, range_query(request, answer_begin()));
 	if (answer_short(call, request, range_query))
 		return;
 	l = list_new(call, request, cursor_step);

@@ -5,14 +5,12 @@
 
 #include "server.h"
 
-static enum error txn_query(const void *request, struct answer *a)
-{
-	return txn_apply(server.store, request, a);
-}
-
 void txn_serve(struct call *call, const void *request)
 {
-	query_serve(call, request, txn_query, right_txn);
+	struct answer *a = answer_begin();
+
+	answer_send(call, server.store->state.importing ? ERR_IMPORTING :
+							  txn_apply(server.store, request, a));
 }
 
 static enum error time_to_live_query(const void *request, struct answer *a)
@@ -23,6 +21,8 @@ static enum error time_to_live_query(const void *request, struct answer *a)
 	const uint64_t now = clock_now();
 	size_t i;
 
+	if (server.store->state.importing)
+		return ERR_IMPORTING;
 	wire_int(out, F_LEASE_ID, r->id);
 	wire_int(out, F_LEASE_TTL, l ? (int64_t)((MAX(l->deadline, now) - now) / SECOND) : -1);
 	wire_int(out, F_LEASE_GRANTED, l ? l->ttl : 0);
@@ -54,6 +54,8 @@ static enum error leases_query(const void *request, struct answer *a)
 	const struct lease *l;
 
 	(void)request;
+	if (server.store->state.importing)
+		return ERR_IMPORTING;
 	for (l = expiry_next(NULL); l && !answer_is_full(a); l = expiry_next(l)) {
 		status.id = l->id;
 		add_to_list(&a->bytes, &status);

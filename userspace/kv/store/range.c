@@ -2,14 +2,17 @@
 /* Range, with its filters and its order. */
 #include <stdlib.h>
 
-#include "store.h"
+#include "range.h"
 
 #define SORT_SPARE	256	/* hits that collect beyond twice the limit before they are cut */
 
-/* A record that passes the filters. It may lack its value until it is sent. */
+/* A key that passes the filters, and what it is sorted by. */
 struct hit {
-	struct record record;
-	const struct version *version;
+	const struct key *key;
+	union {
+		int64_t number;
+		struct bytes bytes;
+	};
 };
 
 static bool is_between(int64_t number, int64_t min, int64_t max)
@@ -30,32 +33,22 @@ bool range_needs_sort(const Kv__Range *r)
 		(unsigned int)r->sort_order <= KV__ORDER__ASCEND);
 }
 
+static bool sorts_numbers(const Kv__Range *r)
+{
+	return r->sort_target >= KV__RANGE__TARGET__VERSION &&
+	       r->sort_target <= KV__RANGE__TARGET__MOD;
+}
+
 /* Records that tie stay in the order of their keys, in both directions. */
 static int hit_compare(const void *first, const void *second, void *range)
 {
-	const struct record *a = &((const struct hit *)first)->record;
-	const struct record *b = &((const struct hit *)second)->record;
+	const struct hit *a = first, *b = second;
 	const Kv__Range *r = range;
-	int order;
+	const int order = sorts_numbers(r) ? number_compare(a->number, b->number) :
+					     bytes_compare(a->bytes, b->bytes);
 
-	switch (r->sort_target) {
-	case KV__RANGE__TARGET__VERSION:
-		order = number_compare(a->version, b->version);
-		break;
-	case KV__RANGE__TARGET__CREATE:
-		order = number_compare(a->created, b->created);
-		break;
-	case KV__RANGE__TARGET__MOD:
-		order = number_compare(a->modified, b->modified);
-		break;
-	case KV__RANGE__TARGET__VALUE:
-		order = bytes_compare(a->value, b->value);
-		break;
-	default:
-		order = bytes_compare(a->key, b->key);
-	}
 	if (!order)
-		return bytes_compare(a->key, b->key);
+		return bytes_compare(key_name(a->key), key_name(b->key));
 	return (order > 0) == (r->sort_order == KV__ORDER__DESCEND) ? -1 : 1;
 }
 
@@ -124,66 +117,141 @@ void range_add(struct store *s, const Kv__Range *r, const struct key *k, const s
 	answer_record(r, &record, a);
 }
 
+static struct hit hit_of(struct store *s, const Kv__Range *r, const struct key *k,
+			 const struct version *v, struct answer *a)
+{
+	struct record record;
+
+	switch (r->sort_target) {
+	case KV__RANGE__TARGET__VERSION:
+		read_record(s, k, v, false, &record, a);
+		return (struct hit){ k, .number = record.version };
+	case KV__RANGE__TARGET__CREATE:
+		read_record(s, k, v, false, &record, a);
+		return (struct hit){ k, .number = record.created };
+	case KV__RANGE__TARGET__MOD:
+		return (struct hit){ k, .number = v->revision };
+	case KV__RANGE__TARGET__VALUE:
+		read_record(s, k, v, true, &record, a);
+		return (struct hit){ k, .bytes = record.value };
+	default:
+		a->visits += k->length / 128;
+		return (struct hit){ k, .bytes = key_name(k) };
+	}
+}
+
 /* Returns how many hits remain: at most one beyond the limit. */
 static size_t sort_hits(const Kv__Range *r, struct buffer *hits)
 {
 	size_t n = hits->length / sizeof(struct hit);
 
-	if (n && range_needs_sort(r))
-		qsort_r(hits->data, n, sizeof(struct hit), hit_compare, (void *)r);
+	qsort_r(hits->data, n, sizeof(struct hit), hit_compare, (void *)r);
 	if (r->limit > 0)
 		n = (size_t)MIN(n, (uint64_t)r->limit + 1);
 	hits->length = n * sizeof(struct hit);
 	return n;
 }
 
-static void answer_hit(struct store *s, const Kv__Range *r, struct hit *hit, struct answer *a)
+/* Returns NULL if the key has no value at that moment. */
+static const struct version *version_before(const struct key *k, struct place moment)
 {
-	if (!r->keys_only && !hit->record.encoded.length) {
-		a->visits += version_visits(hit->version);
-		if (answer_is_full(a))
-			return;
-		hit->record.encoded = version_read(s, hit->version);
+	uint32_t n = k->count;
+
+	if (n && k->versions[n - 1].revision >= moment.revision) {
+		n = versions_until(k, moment.revision);
+		while (n && place_compare(version_place(&k->versions[n - 1]), moment) >= 0)
+			n--;
 	}
-	answer_record(r, &hit->record, a);
+	return n && !k->versions[n - 1].deleted ? &k->versions[n - 1] : NULL;
 }
 
-void range_answer(struct store *s, const Kv__Range *r, struct answer *a)
+static void select_key(struct selection *to, const struct key *k)
 {
-	const struct span span = { bytes_of(r->key), bytes_of(r->range_end) };
-	const int64_t revision = r->revision > 0 ? r->revision : history_now(s);
-	const uint64_t wanted = records_wanted(r);
-	struct buffer hits = { NULL };
-	size_t n = 0, count = 0, i;
-	const struct key *k;
-	struct hit hit;
+	*(const struct key **)buffer_extend(&to->keys, sizeof(k)) = k;
+}
 
+void excerpt_select(struct store *s, const struct excerpt *e, struct selection *to,
+		    struct answer *a)
+{
+	const Kv__Range *r = e->range;
+	const struct span span = { bytes_of(r->key), bytes_of(r->range_end) };
+	const uint64_t wanted = records_wanted(r);
+	const bool sorts = range_needs_sort(r);
+	struct buffer hits = { NULL };
+	const struct version *v;
+	const struct key *k;
+	size_t n = 0, i;
+
+	*to = (struct selection){ .count = 0 };
 	for (k = key_first(s, span); k && !answer_is_full(a); k = key_next(k, span)) {
 		a->visits++;
-		hit.version = key_at(k, revision);
-		count += !!hit.version;
-		if (!hit.version || n >= wanted || !range_wants(s, r, k, hit.version, a))
+		v = version_before(k, e->moment);
+		to->count += !!v;
+		if (!v || n >= wanted || !range_wants(s, r, k, v, a))
 			continue;
-		read_record(s, k, hit.version, r->sort_target == KV__RANGE__TARGET__VALUE,
-			    &hit.record, a);
-		buffer_add(&hits, &hit, sizeof(hit));
-		if (++n / 2 > (uint64_t)r->limit + SORT_SPARE / 2 && r->limit > 0)
+		n++;
+		if (!sorts) {
+			select_key(to, k);
+			continue;
+		}
+		*(struct hit *)buffer_extend(&hits, sizeof(struct hit)) = hit_of(s, r, k, v, a);
+		if (r->limit > 0 && n / 2 > (uint64_t)r->limit + SORT_SPARE / 2)
 			n = sort_hits(r, &hits);
 	}
-	n = answer_is_full(a) ? 0 : sort_hits(r, &hits);
-	for (i = 0; i < n && (r->limit <= 0 || i < (uint64_t)r->limit) && !answer_is_full(a); i++)
-		answer_hit(s, r, (struct hit *)hits.data + i, a);
-	wire_uint(&a->bytes, F_RANGE_MORE, i < n);
-	wire_uint(&a->bytes, F_RANGE_COUNT, count);
-	buffer_free(&hits);
+	if (hits.length) {
+		n = answer_is_full(a) ? 0 : sort_hits(r, &hits);
+		for (i = 0; i < n; i++)
+			select_key(to, ((struct hit *)hits.data)[i].key);
+		buffer_free(&hits);
+	}
+	to->more = r->limit > 0 && n > (uint64_t)r->limit;
+	to->records = n - to->more;
 }
 
-enum error range_read(struct store *s, const Kv__Range *r, struct answer *a)
+void excerpt_add(struct store *s, const struct excerpt *e, const struct key *k, struct answer *a)
 {
-	if (r->revision > s->state.revision)
-		return ERR_FUTURE;
-	if (r->revision > 0 && r->revision < s->state.compacted)
-		return ERR_COMPACTED;
-	range_answer(s, r, a);
-	return ERR_NONE;
+	const struct version *v = version_before(k, e->moment);
+	struct record record;
+
+	if (e->range->keys_only) {
+		read_record(s, k, v, false, &record, a);
+		return answer_record(e->range, &record, a);
+	}
+	a->visits += version_visits(v);
+	if (!answer_is_full(a))
+		wire_bytes(&a->bytes, e->field, version_read(s, v));
+}
+
+size_t excerpt_measure(struct store *s, const struct excerpt *e, const struct key *k,
+		       struct answer *a)
+{
+	const size_t before = a->bytes.length;
+	size_t length;
+
+	if (!e->range->keys_only)
+		return wire_size(version_before(k, e->moment)->size);
+	excerpt_add(s, e, k, a);
+	length = a->bytes.length - before;
+	a->bytes.length = before;
+	return length;
+}
+
+void excerpt_add_counts(const struct excerpt *e, const struct selection *of, struct buffer *out)
+{
+	if (!e->has_counts)
+		return;
+	wire_uint(out, F_RANGE_MORE, of->more);
+	wire_uint(out, F_RANGE_COUNT, of->count);
+}
+
+void excerpt_add_all(struct store *s, const struct excerpt *e, struct answer *a)
+{
+	struct selection all;
+	size_t i;
+
+	excerpt_select(s, e, &all, a);
+	for (i = 0; i < all.records && !answer_is_full(a); i++)
+		excerpt_add(s, e, selected_key(&all, i), a);
+	excerpt_add_counts(e, &all, &a->bytes);
+	buffer_free(&all.keys);
 }

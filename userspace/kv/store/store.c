@@ -56,8 +56,10 @@ static bool restore(const struct label *label, struct bytes encoded, void *s)
 struct store *store_open(struct disk *disk)
 {
 	struct store *s = allocate(sizeof(*s));
+	static uint64_t serial;
 
 	s->disk = disk;
+	s->serial = ++serial;
 	kv__state__init(&s->state);
 	s->state.format = 1;
 	s->state.revision = 1;

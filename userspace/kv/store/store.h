@@ -22,7 +22,7 @@
 #define TTL_MIN		2
 #define TTL_MAX		9000000000LL
 #define SERVER_TEXT_MAX	255	/* bytes of a server's name or URL */
-#define ANSWER_MAX	(256 * MIB)	/* bytes of an answer that is made at once */
+#define ANSWER_MAX	(256 * MIB)	/* bytes of an answer that has no cursor */
 #define VISITS_MAX	(16 * MIB)	/* keys that one request may look at */
 #define TRIAL_VISITS	128
 #define TRIAL_BYTES	(15 * KIB)
@@ -132,6 +132,8 @@ struct answer {
 	struct buffer bytes;
 	size_t visits;
 	bool is_trial;	/* it is full as soon as it is not short */
+	bool allows_gaps;
+	struct outline *outline;	/* NULL = it has no gap; see outline.h */
 };
 
 /* The hooks tell the server what happens in store_apply(). They must not change the store. */
@@ -146,6 +148,7 @@ struct store_hooks {
 
 struct store {
 	struct disk *disk;
+	uint64_t serial;			/* no other store of the process has had it */
 	Kv__State state;
 	const struct store_hooks *hooks;	/* or NULL */
 	uint64_t instance;			/* of the entry that is being applied */
@@ -263,9 +266,6 @@ bool range_wants(struct store *s, const Kv__Range *r, const struct key *k, const
 		 struct answer *a);
 void range_add(struct store *s, const Kv__Range *r, const struct key *k, const struct version *v,
 	       struct answer *a);
-/* Without a check of the revision. */
-void range_answer(struct store *s, const Kv__Range *r, struct answer *a);
-enum error range_read(struct store *s, const Kv__Range *r, struct answer *a);
 
 /* txn.c */
 enum error put_apply(struct store *s, const Kv__Put *p, struct answer *a);

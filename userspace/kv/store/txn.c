@@ -3,7 +3,7 @@
  * Put, DeleteRange and Txn. A Txn first finds its operations, by all compares in the old state.
  * Then it checks them all, and only then carries them out (E2).
  */
-#include "store.h"
+#include "outline.h"
 
 #define PUT_FIELDS	48	/* most bytes of a record beside its key and its value */
 
@@ -41,8 +41,12 @@ static void put_key(struct store *s, struct key *k, const Kv__Put *p, struct ans
 	const struct version *v = key_at(k, INT64_MAX);
 	struct record old = { .value = bytes_of(p->value), .lease = p->lease };
 
-	if (v && p->prev_kv && wants(a))
-		wire_bytes(&a->bytes, F_PUT_PREVIOUS, version_read(s, v));
+	if (v && p->prev_kv && wants(a)) {
+		if (a->bytes.length + v->size < TRIAL_BYTES)
+			wire_bytes(&a->bytes, F_PUT_PREVIOUS, version_read(s, v));
+		else
+			answer_previous(s, (struct span){ key_name(k) }, F_PUT_PREVIOUS, a);
+	}
 	/* The same Txn may have deleted the key after the check. The old value counts then. */
 	if (p->ignore_value || p->ignore_lease)
 		record_decode(version_read(s, v ? : key_at(k, s->state.revision)), &old);
@@ -70,12 +74,11 @@ void delete_apply(struct store *s, const Kv__Delete *d, struct answer *a)
 	int64_t count = 0;
 	struct key *k;
 
+	if (d->prev_kv && wants(a))
+		answer_previous(s, span, F_DELETE_PREVIOUS, a);
 	for (k = key_first(s, span); k; k = key_next(k, span)) {
 		if (!k->version)
 			continue;
-		if (d->prev_kv && wants(a))
-			wire_bytes(&a->bytes, F_DELETE_PREVIOUS,
-				   version_read(s, key_at(k, INT64_MAX)));
 		history_delete(s, k);
 		count++;
 	}
@@ -235,7 +238,7 @@ static void run_op(struct store *s, const Kv__Op *op, struct plan *plan, struct 
 	else if (op->is_case == KV__OP__IS_REQUEST_TXN)
 		run_txn(s, op->request_txn, plan, a);
 	else if (a)
-		range_answer(s, op->request_range, a);
+		answer_range(s, op->request_range, a);
 }
 
 /* An inner header has only the revision, and that of an inner Txn is empty. */

@@ -76,6 +76,9 @@ static const struct {
 	[ERR_LONG_ANSWER] = { CODE_EXHAUSTED,
 		"paxos-kv: the request was carried out, but its answer is too large: ask for fewer keys"
 	},
+	[ERR_OVERTAKEN] = { CODE_EXHAUSTED,
+		"paxos-kv: the request was carried out, but a compaction has overtaken its answer"
+	},
 	[ERR_SLOW_CLIENT] = { CODE_UNAVAILABLE,
 		"paxos-kv: the client is too slow, or the buffers of the server are full"
 	},

@@ -75,6 +75,16 @@ bool wire_next(struct bytes *rest, struct field *f)
 	return true;
 }
 
+bool wire_enter(struct bytes *rest, uint32_t *id, uint64_t *length)
+{
+	uint64_t tag;
+
+	if (!varint_get_long(rest, &tag) || (tag & 7) != TYPE_BYTES)
+		return false;
+	*id = (uint32_t)(tag >> 3);
+	return varint_get_long(rest, length);
+}
+
 static size_t varint_put(uint8_t *to, uint64_t number)
 {
 	size_t n = 0;
@@ -113,6 +123,11 @@ void wire_bytes(struct buffer *out, uint32_t id, struct bytes b)
 {
 	wire_head(out, id << 3 | TYPE_BYTES, b.length);
 	buffer_add(out, b.data, b.length);
+}
+
+void wire_begin(struct buffer *out, uint32_t id, size_t length)
+{
+	wire_head(out, id << 3 | TYPE_BYTES, length);
 }
 
 size_t wire_size(size_t length)

@@ -51,12 +51,16 @@ struct arena {
 
 /* Takes the next field from @rest. Returns false at the end, or at a field that is malformed. */
 bool wire_next(struct bytes *rest, struct field *f);
+/* Takes only what wire_begin() writes, so the content may be incomplete. */
+bool wire_enter(struct bytes *rest, uint32_t *id, uint64_t *length);
 
 /* Both leave out 0, as the encoding demands for a field that is not repeated. */
 void wire_int(struct buffer *out, uint32_t id, int64_t number);
 void wire_uint(struct buffer *out, uint32_t id, uint64_t number);
 void wire_varint(struct buffer *out, uint32_t id, uint64_t number);
 void wire_bytes(struct buffer *out, uint32_t id, struct bytes b);
+/* Like wire_bytes(), but the caller adds the content. */
+void wire_begin(struct buffer *out, uint32_t id, size_t length);
 /* The bytes that wire_bytes() writes for a content of @length, if the id is below 16. */
 size_t wire_size(size_t length);
 /* All that is written between these two calls is the content of the field. */

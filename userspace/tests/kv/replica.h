@@ -6,7 +6,7 @@
 #ifndef KV_REPLICA_H
 #define KV_REPLICA_H
 
-#include "store/store.h"
+#include "store/outline.h"
 
 struct replica {
 	struct store *store;
