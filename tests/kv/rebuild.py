@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0
 """Saves, transfers and loads under writes, while their disks hang. P22"""
 
+import concurrent.futures
 import contextlib
 import json
 import pathlib
 import re
 import shutil
 import tempfile
+import threading
 import time
 
 import crowd
@@ -48,6 +50,26 @@ class Gated(Group):
         self.put()
         last = self.prefix(1)
         wait_for(lambda: all(row["prefix"] >= last for row in self.nodes()), 10)
+
+    @contextlib.contextmanager
+    def writing(self):
+        ended = threading.Event()
+
+        def write():
+            while not ended.is_set():
+                self.write(0.1)
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            writer = pool.submit(write)
+            try:
+                yield
+            finally:
+                ended.set()
+            writer.result()
+
+    def fault(self, node, name):
+        [health] = json.loads(self.ctl(node, "-j", "group", "health", "demo", check=False).stdout)
+        return next((fault for fault in health["faults"] if fault["id"] == name), None)
 
     def lose_store(self, node):
         self[node].stop()
@@ -153,8 +175,19 @@ def both_keep_the_entries_during_a_load():
     both_keep(LOAD)
 
 
+def futile_rebuild_pauses_until_the_writes_end():
+    with rebuild_hangs_in(TRANSFER) as group:
+        with group.writing():
+            wait_for(lambda: group.nodes()[2]["trim"] > group.fetches(3)[0][0])
+            group.release(TRANSFER)
+            fault = wait_for(lambda: group.fault(3, "log-short"))
+            assert len(group.fetches(3)) == 1
+        assert re.search(r"log-size \d+M", fault["fault"]), fault
+        group.await_store(3)
+
+
 ktap.run([
     writes_pass_a_slow_save, writes_pass_a_slow_transfer, writes_pass_a_slow_load,
     both_keep_the_entries_during_a_save, both_keep_the_entries_during_a_transfer,
-    both_keep_the_entries_during_a_load,
+    both_keep_the_entries_during_a_load, futile_rebuild_pauses_until_the_writes_end,
 ])

@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "helper/run.h"
 #include "netlink/nl.h"
 #include "peer/transfer.h"
-#include "snapshot/commands.h"
 #include "tap.h"
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"

@@ -14,10 +14,10 @@
 #include <unistd.h>
 
 #include "driver/reader.h"
+#include "helper/run.h"
 #include "netlink/nl.h"
 #include "peer/record.h"
 #include "peer/transfer.h"
-#include "snapshot/commands.h"
 #include "tap.h"
 #include "trim/trim.h"
 
@@ -894,6 +894,15 @@ static void begin_stopped(struct store *st)
 	check(!store_init(st, nl, "g") && !store_note_durable(st, 2, &(struct label){ "", "" }));
 }
 
+static bool needs_state(struct store *st)
+{
+	struct rebuild_view v;
+
+	plan_view(st, &v, NULL);
+	plan_view_application(st, &v);
+	return rebuild_needs_state(&v);
+}
+
 static void passed_node_has_its_sessions_and_the_mark_but_no_state(void)
 {
 	const struct trim_plan plan = { 8, TRIM_BY_COPIES };
@@ -908,11 +917,11 @@ static void passed_node_has_its_sessions_and_the_mark_but_no_state(void)
 	check(!plan_prepare(&st, &s, &plan) && syncs == 3);
 	snapshot_close(&s);
 	group.trim = 8;
-	check(!store_update(&st) && !plan_needs_state(&st));
+	check(!store_update(&st) && !needs_state(&st));
 	check(!holdings_read(&st, HOLDINGS_QUICK, &h) && h.application && !h.state && !h.durable);
-	check(!holdings_read(&st, HOLDINGS_COPY, &h) && h.passed && !h.counts);
-	check(!plan_needs_state(&st));
-	check(!holdings_read(&st, HOLDINGS_FETCH, &h) && plan_needs_state(&st));
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && h.passed && !h.copy_instance);
+	check(!needs_state(&st));
+	check(!holdings_read(&st, HOLDINGS_FETCH, &h) && needs_state(&st));
 }
 
 static void only_a_running_position_or_an_intact_snapshot_is_a_copy(void)
@@ -922,17 +931,17 @@ static void only_a_running_position_or_an_intact_snapshot_is_a_copy(void)
 	int fd = -1;
 
 	begin_stopped(&st);
-	check(!holdings_read(&st, HOLDINGS_COPY, &h) && h.state == 2 && !h.counts);
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && h.state == 2 && !h.copy_instance);
 	check(!store_keep_running(&st, &fd));
-	check(!holdings_read(&st, HOLDINGS_COPY, &h) && h.live && h.counts == 2);
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && h.live && h.copy_instance == 2);
 	store_end_saving(fd);
 	check(!snapshot_save_as(nl, "g", 5, NULL, save, NULL));
-	check(!holdings_read(&st, HOLDINGS_COPY, &h) && !h.live && h.counts == 5);
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && !h.live && h.copy_instance == 5);
 	/* The time of a file's change may have steps of 10 ms. */
 	usleep(20000);
 	fd = open_file("snapshot");
 	check(pwrite(fd, "x", 1, 100) == 1 && !close(fd));
-	check(!holdings_read(&st, HOLDINGS_COPY, &h) && !h.counts);
+	check(!holdings_read(&st, HOLDINGS_COPY, &h) && !h.copy_instance);
 }
 
 static void copy_counts_only_from_this_release_group_and_incarnation(void)
@@ -945,7 +954,9 @@ static void copy_counts_only_from_this_release_group_and_incarnation(void)
 	sv = (struct survey){ &st, .up = 30, .answered = 30 };
 	for_each_index(i, sv.up) {
 		sv.member[i].has_incarnation = true;
-		sv.reply[i].has = (struct holdings){ .state = 9, .has_copy = true, .counts = 9 };
+		sv.reply[i].has = (struct holdings){
+			.state = 9, .extended = true, .copy_instance = 9,
+		};
 	}
 	sv.reply[2].has = (struct holdings){ .state = 9, .durable = true };
 	sv.reply[3].has.identity[15] = 1;

@@ -106,6 +106,23 @@ bool trim_may_rest(const struct trim_members *m)
 	return m->live && trim_reach(m);
 }
 
+static uint64_t lowest_nonzero(uint64_t a, uint64_t b)
+{
+	return a && b ? MIN(a, b) : a | b;
+}
+
+/* Get &trim_view.kept and &trim_view.needed. A repair comes before a backup. */
+uint64_t trim_kept(const struct trim_activity *a, bool *needed)
+{
+	const uint64_t frozen = a->hangs ? 0 : a->frozen;
+	/* A request for a later state must not hold the log at this one. */
+	const uint64_t offered = a->refused ? 0 : a->snapshot;
+	const uint64_t repair = a->moving ? : !a->requested ? 0 : frozen ? : offered;
+
+	*needed = repair;
+	return repair ? : lowest_nonzero(frozen, a->backup);
+}
+
 static void lower(struct trim_plan *p, uint64_t limit, enum trim_reason reason, uint32_t node)
 {
 	if (limit >= p->limit)
@@ -192,9 +209,13 @@ struct trim_plan trim_plan(const struct trim_view *v, const struct trim_members 
 			   const struct trim_wish *wish)
 {
 	const uint64_t most = MIN(wish->to, v->prefix);
+	/* The helper wants to trim a crowded log. */
 	const bool presses = !wish->by_hand && v->crowded && most > v->trim;
+	/* The entries after a state on its way are about to stop the writes. */
 	const bool yields = presses && v->filling && v->kept == v->trim;
+	/* The application lets no entry go, but the members' copies may. */
 	const bool stuck = presses && may_pass(v);
+	/* The plan depends on the number of copies. */
 	const bool counts = stuck || (yields && v->kept && v->needed);
 	struct trim_plan p = { .limit = wish->to };
 	const uint64_t reach = counts && m ? count_copies(&p, v, m, most, wish->first) : most;

@@ -30,6 +30,17 @@ struct trim_view {
 	uint64_t next_kept;	/* if @kept is the trim point: the next such state, 0 = none */
 };
 
+/* The states on their way at a node. Each is an instance that the log follows, 0 = none. */
+struct trim_activity {
+	uint64_t moving;	/* it is being sent, received or loaded */
+	uint64_t frozen;	/* the application is saving it */
+	bool hangs;		/* that save gets no further */
+	uint64_t backup;
+	bool requested;		/* a member has lately asked for a state */
+	uint64_t snapshot;	/* with @requested: the node's snapshot */
+	bool refused;		/* likewise: a later state than that is wanted */
+};
+
 /* A membership, with this node if it votes. */
 struct trim_voters {
 	uint64_t nodes;		/* 0 = there is no such membership */
@@ -98,6 +109,12 @@ static inline uint32_t nodes_first(uint64_t set)
 	return (uint32_t)__builtin_ffsll((long long)set);
 }
 
+/* The node 0 gives the empty set. */
+static inline uint64_t nodes_only(uint32_t node)
+{
+	return node ? 1ull << (node - 1) : 0;
+}
+
 static inline uint32_t nodes_count(uint64_t set)
 {
 	return (uint32_t)__builtin_popcountll(set);
@@ -114,6 +131,7 @@ uint64_t trim_covered(const struct trim_view *v);
 bool trim_awaits_state(const struct trim_view *v);
 bool trim_is_passed(const struct trim_view *v);
 uint64_t trim_copy(const struct trim_view *v, uint64_t position, uint64_t verified);
+uint64_t trim_kept(const struct trim_activity *a, bool *needed);
 uint32_t trim_enough(const struct trim_voters *voters);
 uint64_t trim_holders(const struct trim_members *m, uint64_t least);
 uint64_t trim_reach(const struct trim_members *m);

@@ -220,25 +220,21 @@ int store_keep_after(struct store *st, uint64_t instance, bool needed)
 			     MAX(instance, 1) + (needed ? 0 : BACKUP_BYTES));
 }
 
-/* A request for a later state must not hold the log at this one. A transfer has its own lock. */
-static uint64_t activity_offered(const struct store *st)
-{
-	return store_state_is_wanted(st) ? 0 : store_peek(st);
-}
-
-/* Get the instance of a state on its way, 0 = none. A repair comes before a backup. P22 */
+/* Get the instance of a state on its way, see trim_kept(). P22 */
 uint64_t store_kept(const struct store *st, bool *needed)
 {
-	/* In this order, a state that goes from one stage to the next shows in one of them. */
-	const uint64_t frozen = store_save_hangs(st) ? 0 : activity_lowest(st, "saving", 0);
-	const uint64_t backup = activity_lowest(st, "saving", BACKUP_BYTES);
-	const uint64_t asked = store_is_needed(st) ? frozen ? : activity_offered(st) : 0;
-	uint64_t kept = activity_lowest(st, "needed", 0);
+	struct trim_activity a = { .hangs = store_save_hangs(st) };
 
-	if (!kept && asked != UINT64_MAX && asked >= st->group.trim)
-		kept = asked;
-	*needed = kept;
-	return kept ? : MIN(frozen ? : backup, backup ? : frozen);
+	/* In this order, a state that goes from one stage to the next shows in one of them. */
+	a.frozen = activity_lowest(st, "saving", 0);
+	a.backup = activity_lowest(st, "saving", BACKUP_BYTES);
+	a.requested = store_is_needed(st);
+	a.refused = a.requested && store_state_is_wanted(st);
+	a.snapshot = a.requested ? store_peek(st) : 0;
+	if (a.snapshot == UINT64_MAX || a.snapshot < st->group.trim)
+		a.snapshot = 0;
+	a.moving = activity_lowest(st, "needed", 0);
+	return trim_kept(&a, needed);
 }
 
 /* Show that this helper heeds store_saving_from(). @lock is its descriptor of the file "helper". */

@@ -10,8 +10,8 @@
 #include "config/stored.h"
 #include "group.h"
 #include "health/health.h"
+#include "helper/run.h"
 #include "recover.h"
-#include "snapshot/commands.h"
 #include "trim/trim.h"
 #include "util/progress.h"
 

@@ -10,7 +10,7 @@
 #include "config/allow.h"
 #include "config/host.h"
 #include "config/mounts.h"
-#include "snapshot/commands.h"
+#include "helper/run.h"
 
 /* Times are in ms. */
 #define LASTING		2000	/* an error counts when it comes again after this time */

@@ -19,7 +19,7 @@ enum finding_kind {
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
-	IS_REPORTED, IS_ALARM,
+	IS_REPORTED, IS_ALARM, IS_STATE_STRANDED,
 	IS_STATE_OVERTAKEN, IS_STATE_LOST, IS_STATE_ALONE, IS_BEGAN_LATE, IS_LATER_FORMAT,
 	IS_NO_HELPER, IS_NO_ROOM, IS_NOT_STORED, IS_UNIT_DISABLED, IS_CONF_DAMAGED, IS_KEY_DAMAGED,
 	IS_ACCESS_DAMAGED, IS_JOURNAL_GONE, IS_NOT_MOUNTED, IS_NO_MODULE, IS_OLD_SERVICE,
@@ -86,6 +86,8 @@ struct watch {
  * @dropped: likewise
  * @copies: voters that have a copy of the application's state
  * @enough: how many are enough, 0 = they were not counted
+ * @has_rebuild: the helper has told its phase
+ * @rebuild: that phase
  * @count: number of findings
  * @finding: the findings
  */
@@ -107,6 +109,8 @@ struct health {
 	uint64_t dropped;
 	uint32_t copies;
 	uint32_t enough;
+	bool has_rebuild;
+	struct rebuild_status rebuild;
 	size_t count;
 	struct finding finding[FINDINGS_MAX];
 };
@@ -136,6 +140,7 @@ void check_tcp(struct health *h);
 void check_state(struct health *h);
 void check_room(struct health *h);
 void check_rebuild(struct health *h);
+void print_rebuild(const struct health *h);
 void check_applications(struct health *h);
 void check_service(struct health *h);
 void check_boot(struct health *h);

@@ -164,6 +164,7 @@ static int health_print(const struct health *h)
 		print_number(p, "copies", NULL, h->copies);
 		print_number(p, "enough-copies", NULL, h->enough);
 	}
+	print_rebuild(h);
 	print_object_begin(p, "module");
 	versions_print(p, h->module);
 	print_object_end(p);

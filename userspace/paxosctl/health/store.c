@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "check.h"
+#include "helper/run.h"
 #include "trim/trim.h"
 
 #define MIB		(1024 * 1024)
@@ -77,8 +78,9 @@ static void explain_late_trim(struct health *h, struct finding *f)
 }
 
 /* Returns true if the node has trimmed past its application, and may stay without a state. */
-static bool check_copies(struct health *h, const struct trim_view *v)
+static bool check_copies(struct health *h, const struct rebuild_view *node)
 {
+	const struct trim_view *v = &node->log;
 	const bool passed = trim_is_passed(v);
 	struct trim_members m;
 	uint32_t voters;
@@ -93,7 +95,8 @@ static bool check_copies(struct health *h, const struct trim_view *v)
 	voters = nodes_count(m.present.nodes);
 	h->copies = nodes_count(trim_holders(&m, 0) & m.present.nodes);
 	h->enough = trim_enough(&m.present);
-	rests = passed && trim_may_rest(&m) && !plan_needs_state(&h->st);
+	/* The phase may be a round old, and a helper outside the service tells none. */
+	rests = passed && trim_may_rest(&m) && !rebuild_needs_state(node);
 	if (rests)
 		found_warning(h, IS_NO_COPY, 0,
 			      "the log is trimmed past the application, so the group cannot be recovered from this host alone; %u of %u voters have a copy of the state",
@@ -106,7 +109,7 @@ static bool check_copies(struct health *h, const struct trim_view *v)
 }
 
 /* Returns false unless the state of the application is lost. */
-static bool check_loss(struct health *h)
+static bool check_loss(struct health *h, const struct rebuild_view *v)
 {
 	static const struct {
 		enum finding_kind kind;
@@ -118,6 +121,9 @@ static bool check_loss(struct health *h)
 		[STATE_OLDER] = { IS_STATE_OLD,
 			"no snapshot has the state of the application, and it is too old for this log at node",
 		},
+		[STATE_STRANDED] = { IS_STATE_STRANDED,
+			"the files of the application are too old for this log, and fit only that of node",
+		},
 		[STATE_OVERTAKEN] = { IS_STATE_OVERTAKEN,
 			"a trim has overtaken the state of the application, which only this host has, at node",
 		},
@@ -125,8 +131,9 @@ static bool check_loss(struct health *h)
 			"no snapshot has the state of the application, here or at a member that answers",
 		},
 	};
-	uint32_t node;
-	const enum state_loss loss = state_find_loss(&h->st, h->closed, &node);
+	const struct remedy remedy = state_find_remedy(&h->st, v, h->closed);
+	const enum state_loss loss = remedy.loss;
+	static char text[ERROR_MAX];
 
 	/* The application has its state, and is about to report its position again. */
 	if (loss > STATE_ALONE && loss != STATE_OVERTAKEN && store_is_running(&h->st))
@@ -135,7 +142,12 @@ static bool check_loss(struct health *h)
 		found_warning(h, IS_STATE_ALONE, 0,
 			      "only this host has the state of the application: run it on a second host");
 	else if (loss)
-		found_fault(h, losses[loss].kind, node, "%s", losses[loss].text);
+		found_fault(h, losses[loss].kind, remedy.node, "%s", losses[loss].text);
+	if (remedy.new_journal) {
+		finding_remedy(h, &h->finding[h->count - 1], text);
+		strcat(text, ", or follow \"Replace a disk\" in the manual here");
+		h->finding[h->count - 1].remedy = text;
+	}
 	return loss > STATE_ALONE;
 }
 
@@ -207,15 +219,18 @@ static void check_demand(struct health *h)
 void check_state(struct health *h)
 {
 	struct store *st = &h->st;
-	struct trim_view v;
+	struct rebuild_view v;
 	uint32_t keeper;
 	size_t i;
 
 	for (i = 0; i < h->count; i++)
 		if (h->finding[i].kind == IS_TRIM_LATE)
 			explain_late_trim(h, &h->finding[i]);
-	store_view(st, &v, NULL);
-	if (!check_copies(h, &v) && !check_loss(h) && !st->group.needs_snapshot &&
+	h->has_rebuild = report_read_phase(h->name, &h->rebuild) && helper_probe(st) > 0;
+	plan_view(st, &v, NULL);
+	if (v.log.instance < v.log.trim)
+		plan_view_application(st, &v);
+	if (!check_copies(h, &v) && !check_loss(h, &v) && !st->group.needs_snapshot &&
 	    snapshot_is_missing(h->ctl, h->name))
 		found_fault(h, IS_NO_SESSIONS, 0,
 			    "no snapshot has the state of the trimmed entries: save one on any node");
@@ -225,7 +240,7 @@ void check_state(struct health *h)
 			      "only other hosts have the entries up to instance %" PRIu64
 			      ", such as node %u: back up there, and keep its disk", st->group.trim,
 			      keeper);
-	if (!trim_is_passed(&v))
+	if (!trim_is_passed(&v.log))
 		check_demand(h);
 	check_saving(h);
 	check_rebuild(h);

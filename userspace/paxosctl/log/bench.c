@@ -9,8 +9,8 @@
 
 #include "driver/reader.h"
 #include "driver/writer.h"
+#include "helper/run.h"
 #include "log.h"
-#include "snapshot/commands.h"
 #include "util/progress.h"
 
 #define TOPIC		"paxosctl-bench"

@@ -27,7 +27,6 @@
 #include "util/confine.h"
 #include "util/report.h"
 
-#define TCP_SILENT_S	10	/* seconds that a receiver waits for a silent source */
 /*
  * Seconds that a source waits for a request. This time is long, because the receiver may be busy
  * checking the blocks that it already has.
@@ -322,7 +321,7 @@ static int tcp_serve(int fd, struct tcp_peer *peer)
 }
 
 /* Like fork(), but the child ends with its parent. */
-static pid_t tcp_fork(void)
+pid_t tcp_fork(void)
 {
 	const pid_t parent = getpid(), child = fork();
 

@@ -74,6 +74,7 @@ int transfer_read(struct transfer *t, void *bytes, size_t length)
 		n = recv(t->fd, (char *)bytes + done, length - done, MSG_WAITALL);
 		if (n < 0 && errno == EAGAIN && t->spare) {
 			t->spare--;
+			t->steps++;
 			if (t->pause && t->pause(0, t->data))
 				return -EINTR;
 			n = 0;
@@ -182,11 +183,13 @@ int transfer_get(struct transfer *t, void *bytes, size_t length)
 
 int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 {
-	const uint64_t length = htobe64(h->has_copy ? HAS_COPY : HAS_HOLDINGS);
-	struct transfer_copy copy = { htobe64(h->counts), htobe64(h->live), htobe64(h->passed) };
+	const uint64_t length = htobe64(h->extended ? HAS_COPY : HAS_HOLDINGS);
+	struct transfer_copy copy = {
+		htobe64(h->copy_instance), htobe64(h->live), htobe64(h->passed),
+	};
 	struct transfer_holdings w = {
 		htobe64(h->trim), htobe64(h->prefix), htobe64(h->state), htobe64(h->application),
-		htobe64(h->skipped), htobe64(h->copy), htobe64(h->durable), htobe64(h->down),
+		htobe64(h->skipped), htobe64(h->fetched), htobe64(h->durable), htobe64(h->down),
 		htobe64(h->saves ? h->saves + 1 : h->busy),
 	};
 
@@ -194,7 +197,7 @@ int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 	memcpy(copy.identity, h->identity, sizeof(copy.identity));
 	memcpy(copy.incarnation, h->incarnation, sizeof(copy.incarnation));
 	return transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &w, sizeof(w)) ? :
-	       h->has_copy ? transfer_put(t, &copy, sizeof(copy)) : 0;
+	       h->extended ? transfer_put(t, &copy, sizeof(copy)) : 0;
 }
 
 /* A transfer in the clear ends when its node begins to encrypt. The receiver then starts anew. */
@@ -393,8 +396,8 @@ static int transfer_get_copy(struct transfer *t, struct holdings *h)
 
 	if (rc)
 		return rc;
-	h->has_copy = true;
-	h->counts = be64toh(copy.counts);
+	h->extended = true;
+	h->copy_instance = be64toh(copy.counts);
 	h->live = copy.live;
 	h->passed = copy.passed;
 	memcpy(h->identity, copy.identity, sizeof(h->identity));
@@ -448,6 +451,7 @@ static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first
 			rc = -EBADMSG;
 		rc = rc ? : snapshot_write_block(s->fd, bytes, length, i);
 		t->received += length;
+		t->steps++;
 	}
 	return rc;
 }
@@ -498,6 +502,7 @@ static int transfer_fill(struct transfer *t, struct store *st, struct snapshot *
 		       !(rc = transfer_has_block(s, old, i + count, bytes)))
 			count++;
 		rc = MIN(rc, 0);
+		t->steps++;
 		if (rc || !count)
 			continue;
 		begun = now_us() + trip;

@@ -9,6 +9,7 @@
 
 #include <sys/socket.h>
 
+#include "logic/holdings.h"
 #include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 
@@ -46,6 +47,7 @@ struct presence_answer {
  * @key: key for the authentication tags of messages
  * @messages: number of messages so far, in both directions
  * @received: total size in bytes of the blocks that came over this connection
+ * @steps: rises with each block, wherever it comes from, and with each wait for the source
  * @pause: called after each request for blocks. Its argument is the time that the blocks took, in
  *	microseconds. The function may sleep. It returns true to abort the transfer. May be NULL.
  * @data: passed to @pause
@@ -62,6 +64,7 @@ struct transfer {
 	struct transfer_key key;
 	uint64_t messages;
 	uint64_t received;
+	uint64_t steps;
 	bool (*pause)(uint64_t took, void *data);
 	void *data;
 };
@@ -120,46 +123,6 @@ struct transfer_want {
 	uint64_t state;
 };
 
-/**
- * struct holdings - what a member has
- * @trim: its trim point
- * @prefix: its decided prefix
- * @state: instance of its newest intact state of an application, 0 = none
- * @application: it knows of an application
- * @skipped: its log begins late, see store_skipped()
- * @copy: no application has saved that state there, see store_is_copy()
- * @durable: that state is in the files of a service, which saves it on demand
- * @down: the service does not meet such a demand
- * @busy: see store_is_busy()
- * @saves: see store_save_advances(); release 0.3 does not tell
- * @service: its name
- * @has_copy: the fields below are valid; HOLDINGS_COPY and above get them, but not from release 0.3
- * @counts: instance of its copy, see trim_copy()
- * @live: see &trim_view.running
- * @passed: see trim_is_passed()
- * @identity: identity of its group
- * @incarnation: its incarnation
- */
-struct holdings {
-	uint64_t trim;
-	uint64_t prefix;
-	uint64_t state;
-	bool application;
-	bool skipped;
-	bool copy;
-	bool durable;
-	bool down;
-	bool busy;
-	uint64_t saves;
-	char service[PAXOSNL_NAME_MAX + 1];
-	bool has_copy;
-	uint64_t counts;
-	bool live;
-	bool passed;
-	uint8_t identity[16];
-	uint8_t incarnation[16];
-};
-
 /* transfer.c */
 
 /* Ways to ask for an application. The numbers are sent. */
@@ -213,6 +176,8 @@ int local_accept(int listener, struct sockaddr_in *peer);
 
 /* tcp.c */
 
+#define TCP_SILENT_S	10	/* seconds that a receiver waits for a silent source */
+
 /**
  * struct tcp_caller - who connects
  * @st: a node, NULL = this host, from any address
@@ -231,6 +196,7 @@ int tcp_peer_address(int fd, struct paxosnl_address *address);
 
 typedef int (*tcp_answer)(struct transfer *t, struct store *st, const struct transfer_hello *hello);
 
+pid_t tcp_fork(void);
 int tcp_listen(const char *group, tcp_answer answer);
 
 #endif /* PAXOSCTL_TRANSFER_H */

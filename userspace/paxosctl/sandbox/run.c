@@ -16,10 +16,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "helper/run.h"
 #include "netlink/access.h"
 #include "sandbox.h"
 #include "service/service.h"
-#include "snapshot/commands.h"
 
 #define START_MS	30000	/* longest wait for the nodes and their services */
 

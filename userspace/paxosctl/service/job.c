@@ -8,9 +8,9 @@
 
 #include "group/group.h"
 #include "health/health.h"
+#include "helper/run.h"
 #include "metrics/metrics.h"
 #include "service.h"
-#include "snapshot/commands.h"
 #include "snapshot/snapshot.h"
 #include "socket.h"
 #include "trim/trim.h"

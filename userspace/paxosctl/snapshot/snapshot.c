@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * paxosctl snapshot: save, show, read and install the snapshot of a node. For "snapshot run" see
- * helper.c.
+ * helper/run.c.
  */
 #include <endian.h>
 #include <errno.h>
@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "commands.h"
+#include "helper/run.h"
 #include "netlink/nl.h"
 #include "snapshot/snapshot.h"
 #include "trim/trim.h"

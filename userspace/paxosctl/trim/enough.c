@@ -6,25 +6,10 @@
 #include <errno.h>
 #include <poll.h>
 
+#include "logic/tally.h"
 #include "trim.h"
 
 #define AGAIN_MS	300	/* between two surveys */
-
-/**
- * struct tally - the answers of one survey
- * @passed: the future voters that have no state, and would fetch one
- * @silent: the future voters that are up, and have not answered
- * @enough: the future voters have enough copies
- * @durable: some node may have an application with durable positions
- * @source: some node can give a state
- */
-struct tally {
-	uint64_t passed;
-	uint64_t silent;
-	bool enough;
-	bool durable;
-	bool source;
-};
 
 /* Quorums follow the majority if both are equal to it. */
 static struct trim_voters voters_after(const struct paxosnl_group *g, struct trim_voters voters,
@@ -38,20 +23,13 @@ static struct trim_voters voters_after(const struct paxosnl_group *g, struct tri
 	return voters;
 }
 
-static void tally_add(struct tally *t, const struct holdings *h, uint64_t voter)
-{
-	t->passed |= h->passed ? voter : 0;
-	t->durable |= h->live || h->durable;
-	t->source |= h->counts || (h->durable && !h->down);
-}
-
-/* The nodes in @fetch are told to get a state. */
-static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint64_t fetch)
+/* The nodes in @fetch are told to get a state. @m gets the future voters and their copies. */
+static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint64_t fetch,
+			       struct trim_members *m)
 {
 	const uint32_t self = st->group.node - 1;
 	struct tally t = { .passed = 0 };
 	struct holdings own = { .trim = 0 };
-	struct trim_members m;
 	struct survey sv;
 	uint32_t i;
 
@@ -61,19 +39,16 @@ static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint
 	sv.how = HOLDINGS_COPY;
 	survey_ask(&sv, sv.up & ~sv.leaving, false);
 	holdings_read(st, fetch >> self & 1 ? HOLDINGS_FETCH : HOLDINGS_COPY, &own);
-	m = survey_members(&sv, own.counts, own.live);
-	m.present = voters_after(&st->group, m.present, node, votes);
-	t.enough = trim_reach(&m);
-	tally_add(&t, &own, m.present.nodes & 1ull << self);
+	*m = survey_members(&sv, own.copy_instance, own.live);
+	m->present = voters_after(&st->group, m->present, node, votes);
+	t.down = sv.voters & ~sv.up;
+	tally_add(&t, &own, m->present.nodes & 1ull << self);
 	/* A node may miss a question during its fetch. A helper of 0.2 passes nothing. */
-	t.passed |= fetch & m.present.nodes & ~sv.answered & ~(1ull << self);
+	t.passed |= fetch & m->present.nodes & ~sv.answered & ~(1ull << self);
 	for_each_index(i, sv.asked & ~sv.answered)
 		t.silent |= (uint64_t)(sv.reply[i].error != -EOPNOTSUPP) << i;
 	for_each_index(i, sv.answered)
-		tally_add(&t, &sv.reply[i].has, m.present.nodes & 1ull << i);
-	/* A node that has trimmed past its application does not tell of its position. */
-	t.durable |= t.passed && (t.silent || sv.voters & ~sv.up);
-	t.silent &= m.present.nodes;
+		tally_add(&t, &sv.reply[i].has, m->present.nodes & 1ull << i);
 	return t;
 }
 
@@ -101,23 +76,26 @@ int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool vote
 	const uint64_t end = now_ms() + timeout;
 	char advice[PAXOS_NAME_MAX + 80] = " and repeat this, or add \"force\"";
 	struct tally t = { .passed = 0 };
+	enum tally_verdict verdict;
+	struct trim_members m;
 	struct store st;
 	bool first;
 
 	for (first = true;; first = false) {
 		if (store_init(&st, ctl->nl, name))
 			return fail_kernel(ctl->nl, "group \"%s\"", name);
-		t = tally_make(&st, node, votes, t.passed);
-		if (t.enough || !(t.passed | t.silent) || (first && !t.durable))
+		t = tally_make(&st, node, votes, t.passed, &m);
+		verdict = tally_judge(&t, &m, first);
+		if (verdict == TALLY_ALLOWS)
 			return EXIT_DONE;
-		if (!t.passed && !first) {
+		if (verdict == TALLY_NOT_KNOWN) {
 			fail("warning: the service of node %u does not answer, so it is not known whether enough voters have the state of the application",
-			     nodes_first(t.silent));
+			     nodes_first(t.silent & m.present.nodes));
 			return EXIT_DONE;
 		}
 		if (!t.passed)
 			continue;
-		if (!t.source || now_ms() >= end || stop_asked())
+		if (verdict == TALLY_REFUSES || now_ms() >= end || stop_asked())
 			break;
 		if (first)
 			note(ctl, "waiting for node %u to fetch the state of the application",

@@ -100,8 +100,8 @@ static void holdings_add_copy(struct store *st, const struct trim_view *v, uint6
 {
 	const uint64_t bytes = checks == own_checks ? UINT64_MAX : CHECK_AT_ONCE;
 
-	h->has_copy = true;
-	h->counts = holdings_copy(st, v, how == HOLDINGS_UNREAD ? 0 : bytes);
+	h->extended = true;
+	h->copy_instance = holdings_copy(st, v, how == HOLDINGS_UNREAD ? 0 : bytes);
 	h->live = v->running;
 	h->passed = trim_is_passed(v);
 	memcpy(h->identity, st->group.identity, sizeof(h->identity));
@@ -149,7 +149,7 @@ int holdings_read(struct store *st, uint64_t how, struct holdings *h)
 		.trim = st->group.trim, .prefix = st->group.prefix,
 		.state = trim_has_state(&v) && !damage ? s.instance : 0,
 		.application = trim_has_application(&v) || trim_lacks_state(&v),
-		.skipped = store_skipped(st), .copy = store_is_copy(st),
+		.skipped = store_skipped(st), .fetched = store_is_copy(st),
 	};
 	h->durable = demand_service(&s, h->service);
 	/* A helper of 0.3 would trim by a position that this node can no longer save. */

@@ -2,63 +2,32 @@
 /* Finds out why a node has no usable state for its application, and which member can help. */
 #include <errno.h>
 #include <poll.h>
+#include <sys/param.h>
 
 #include "trim.h"
 
-/* What does a member with @h offer to a node whose own state is @missing, too old, or fine? */
-static enum state_loss loss_with(const struct store *st, bool missing, const struct holdings *h)
+struct remedy state_find_remedy(struct store *st, const struct rebuild_view *v, uint64_t closed)
 {
-	if (missing && h->state >= st->group.trim)
-		return STATE_COMES;
-	if (missing)
-		return h->state >= h->trim ? STATE_OLDER : STATE_NOWHERE;
-	if (st->group.needs_snapshot)
-		return h->state || h->application ? STATE_FINE : STATE_OVERTAKEN;
-	return h->state >= h->trim ? STATE_FINE : STATE_ALONE;
-}
-
-/* The node has trimmed beyond its state by the position of a service, which has lost it. */
-static bool state_is_outrun(struct store *st, const struct trim_view *v)
-{
-	struct snapshot sessions = { .fd = -1 };
-	const bool outrun = v->instance < v->trim && !store_find_sessions(st, &sessions);
-
-	snapshot_close(&sessions);
-	return outrun;
-}
-
-enum state_loss state_find_loss(struct store *st, uint64_t closed, uint32_t *node)
-{
-	enum state_loss loss, best = STATE_NOWHERE;
-	struct trim_view v;
+	struct remedy_members m = { .quorum = MAX(st->group.quorum_1, st->group.quorum_2) };
+	const bool missing = remedy_misses_state(v);
 	struct survey sv;
-	bool missing;
 	uint32_t i;
 
-	store_view(st, &v, NULL);
-	missing = v.file != FILE_UNREADABLE && v.trim && !st->group.needs_snapshot &&
-		  (trim_has_state(&v) ? state_is_outrun(st, &v) :
-					trim_lacks_state(&v) || trim_needs_state(&v));
-	*node = 0;
-	if (!trim_has_state(&v) && !missing)
-		return STATE_FINE;
+	if (!trim_has_state(&v->log) && !missing)
+		return (struct remedy){ STATE_FINE };
 	survey_begin(&sv, st);
 	for_each_index(i, sv.up) {
-		if (best == STATE_FINE)
-			break;
 		/* A healthy node needs only the first answer. */
 		survey_ask(&sv, (missing || sv.asked ? sv.up : 1ull << i) & ~closed,
-			   missing || st->group.needs_snapshot);
-		if (sv.answered >> i & 1)
-			loss = loss_with(st, missing, &sv.reply[i].has);
-		else
-			loss = missing ? STATE_NOWHERE : STATE_FINE;
-		if (loss < best) {
-			best = loss;
-			*node = i + 1;
-		}
+			   missing || v->needs_snapshot);
+		m.asked |= 1ull << i;
+		m.has[i] = sv.answered >> i & 1 ? &sv.reply[i].has : NULL;
+		if (sv.member[i].state == PAXOS_STATE_VOTING && sv.member[i].counts)
+			m.voting |= 1ull << i & sv.voters & ~sv.hanging & ~sv.leaving;
+		if (remedy_choose(v, &m).loss == STATE_FINE)
+			break;
 	}
-	return missing || *node ? best : STATE_FINE;
+	return remedy_choose(v, &m);
 }
 
 bool state_lacks_source(struct store *st, uint64_t closed)
@@ -73,7 +42,7 @@ bool state_lacks_source(struct store *st, uint64_t closed)
 		return !(sv.up & ~closed);
 	survey_ask(&sv, sv.up & ~closed, false);
 	for_each_index(i, sv.asked)
-		if (sv.reply[i].error || (sv.reply[i].has.state && !sv.reply[i].has.copy))
+		if (sv.reply[i].error || (sv.reply[i].has.state && !sv.reply[i].has.fetched))
 			return false;
 	return true;
 }

@@ -32,14 +32,26 @@ struct trim_members plan_count(struct store *st, const struct trim_view *v, uint
 	return plan_members(&sv, v);
 }
 
-/*
- * Does a node that has trimmed past its application need a state, whatever the members have?
- * Without a position, the application may have the library of 0.1, which never asks for one.
- */
-bool plan_needs_state(struct store *st)
+/* Like store_view(), for the first fields of @v. The others are zeroed. */
+int plan_view(struct store *st, struct rebuild_view *v, struct snapshot *s)
 {
-	return st->group.needs_snapshot || store_state_is_wanted(st) || !store_has_position(st) ||
-	       !store_has_sessions(st, st->group.trim);
+	*v = (struct rebuild_view){
+		.log_size = st->group.log_size, st->group.needs_snapshot, .node = st->group.node,
+	};
+	return store_view(st, &v->log, s);
+}
+
+/* Add what rebuild_needs_state() and remedy_choose() read. */
+void plan_view_application(struct store *st, struct rebuild_view *v)
+{
+	struct snapshot s;
+
+	store_find_durable(st, &s);
+	v->position = s.instance;
+	snapshot_close(&s);
+	v->has_position = store_has_position(st);
+	v->has_sessions = store_has_sessions(st, st->group.trim);
+	v->wanted = store_state_is_wanted(st);
 }
 
 /* Like trim_plan(), but ask the members, except those in @closed. The action is never TRIM_ASK. */
@@ -54,8 +66,7 @@ struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 		return plan;
 	survey_begin(&sv, st);
 	sv.up &= ~closed;
-	if (trim_awaits_state(v) || v->kept)
-		sv.how = HOLDINGS_COPY;
+	sv.how = trim_awaits_state(v) || v->kept ? HOLDINGS_COPY : HOLDINGS_UNREAD;
 	while (plan.action == TRIM_ASK) {
 		survey_ask(&sv, plan.ask, false);
 		members = plan_members(&sv, v);

@@ -77,7 +77,7 @@ static bool survey_trusts(const struct survey *sv, uint32_t i)
 {
 	const struct holdings *h = &sv->reply[i].has;
 
-	return h->has_copy && sv->member[i].has_incarnation &&
+	return h->extended && sv->member[i].has_incarnation &&
 	       !memcmp(h->identity, sv->st->group.identity, sizeof(h->identity)) &&
 	       !memcmp(h->incarnation, sv->member[i].incarnation, sizeof(h->incarnation));
 }
@@ -103,11 +103,10 @@ struct trim_members survey_members(const struct survey *sv, uint64_t own, bool l
 	for_each_index(i, m.answered) {
 		const struct holdings *h = &sv->reply[i].has;
 
-		/* An application that is down may lack its files. */
-		m.state[i] = h->down ? 0 : h->state;
-		m.running |= (uint64_t)(h->state && !h->copy) << i;
+		m.state[i] = holdings_state(h);
+		m.running |= (uint64_t)(h->state && !h->fetched) << i;
 		if (m.usable >> i & 1 && survey_trusts(sv, i)) {
-			m.copy[i] = h->counts;
+			m.copy[i] = h->copy_instance;
 			m.live |= (uint64_t)h->live << i;
 		}
 	}

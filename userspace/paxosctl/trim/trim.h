@@ -3,6 +3,7 @@
 #ifndef PAXOSCTL_TRIM_H
 #define PAXOSCTL_TRIM_H
 
+#include "logic/remedy.h"
 #include "peer/ask.h"
 
 #define APPLICATION_TEXT	360
@@ -34,7 +35,8 @@ struct trim_members survey_members(const struct survey *sv, uint64_t own, bool l
 struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 			   const struct trim_wish *wish, uint64_t closed);
 struct trim_members plan_count(struct store *st, const struct trim_view *v, uint64_t closed);
-bool plan_needs_state(struct store *st);
+int plan_view(struct store *st, struct rebuild_view *v, struct snapshot *s);
+void plan_view_application(struct store *st, struct rebuild_view *v);
 const char *plan_explain(struct store *st, const struct trim_view *v, struct snapshot *s,
 			 const struct trim_plan *plan);
 int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *plan);
@@ -96,18 +98,8 @@ int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool vote
 
 /* lost.c */
 
-/* From the best to the worst. */
-enum state_loss {
-	STATE_FINE,
-	STATE_ALONE,		/* no member has a state, or the log that leads to one */
-	STATE_COMES,		/* the state is lost, and a member has one that fits this log */
-	STATE_OLDER,		/* a member has only an older one, or none, and the log after it */
-	STATE_OVERTAKEN,	/* the members have trimmed beyond the only state */
-	STATE_NOWHERE,		/* it is lost, and no member that answers can help */
-};
-
-/* Asks the members, except those in @closed. @node is set to one that can help, 0 = none. */
-enum state_loss state_find_loss(struct store *st, uint64_t closed, uint32_t *node);
+/* Asks the members, except those in @closed. */
+struct remedy state_find_remedy(struct store *st, const struct rebuild_view *v, uint64_t closed);
 
 /* Does the node depend on snapshots that only the members in @closed can give? */
 bool state_lacks_source(struct store *st, uint64_t closed);

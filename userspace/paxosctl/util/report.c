@@ -19,6 +19,7 @@
 #define DENIED	(TROUBLES + 3)
 #define GROWTH	(TROUBLES + 4)
 #define REBUILT	(TROUBLES + 5)
+#define PHASE	(TROUBLES + 6)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -235,14 +236,15 @@ bool report_read_rebuilt(const char *group, struct rebuilt *r)
 	return report_read(group, REBUILT, r, sizeof(*r));
 }
 
-/* Get a round log-size to recommend, with a margin of at least a half. */
-uint64_t log_size_above(double least)
+void report_phase(const char *group, const struct rebuild_status *s)
 {
-	uint64_t size = 1 << 20;
+	report_write(group, PHASE, s, sizeof(*s));
+}
 
-	while ((double)size < 1.5 * least && size < UINT64_MAX / 2)
-		size *= 2;
-	return size;
+bool report_read_phase(const char *group, struct rebuild_status *s)
+{
+	return report_read(group, PHASE, s, sizeof(*s)) && s->phase < PHASES &&
+	       s->obstacle < OBSTACLES;
 }
 
 void report_verdict(const char *group, const struct verdict *v)
@@ -308,6 +310,6 @@ void report_forget(const char *group)
 {
 	int kind;
 
-	for (kind = 0; kind <= REBUILT; kind++)
+	for (kind = 0; kind <= PHASE; kind++)
 		report_remove(group, kind);
 }

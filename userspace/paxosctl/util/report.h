@@ -6,6 +6,7 @@
 #ifndef PAXOSCTL_REPORT_H
 #define PAXOSCTL_REPORT_H
 
+#include "logic/rebuild.h"
 #include "paxosctl.h"
 
 /* The work that an error has hit. */
@@ -100,25 +101,11 @@ struct growth {
 void report_growth(const char *group, const struct growth *g);
 bool report_read_growth(const char *group, struct growth *g);
 
-/**
- * struct rebuilt - the last time that the node has fetched a state for durable positions
- * @time: when that ended, see now_ms()
- * @ms: how long it took from the save to the first position, or would have
- * @bytes: size of the state
- * @log_size: if a trim has overtaken it, a size that would have sufficed; otherwise 0
- */
-struct rebuilt {
-	uint64_t time;
-	uint64_t ms;
-	uint64_t bytes;
-	uint64_t log_size;
-};
-
-#define REBUILT_LASTS	86400000	/* ms for which health names that size */
-
 void report_rebuilt(const char *group, const struct rebuilt *r);
 bool report_read_rebuilt(const char *group, struct rebuilt *r);
-uint64_t log_size_above(double least);
+
+void report_phase(const char *group, const struct rebuild_status *s);
+bool report_read_phase(const char *group, struct rebuild_status *s);
 
 void report_verdict(const char *group, const struct verdict *v);
 bool report_read_verdict(const char *group, struct verdict *v);

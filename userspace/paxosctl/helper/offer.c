@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <sys/mman.h>
 
-#include "commands.h"
+#include "run.h"
 #include "trim/auto.h"
 #include "trim/trim.h"
 

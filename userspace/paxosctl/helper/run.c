@@ -19,10 +19,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "commands.h"
 #include "helper.h"
 #include "netlink/nl.h"
 #include "netlink/watch.h"
+#include "run.h"
 #include "util/confine.h"
 #include "util/progress.h"
 
@@ -44,7 +44,7 @@ static int helper_interval(const struct helper *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
 
-	if (g->trim_policy == PAXOS_TRIM_MANUAL || now_ms() - h->rose_at >= ROUND)
+	if (g->trim_policy == PAXOS_TRIM_MANUAL || !rebuild_sees_writes(&h->machine, now_ms()))
 		return LOOK_IDLE;
 	if (helper_is_crowded(h) || g->log_used > h->used + g->log_size / 64)
 		return LOOK_BUSY;
@@ -58,15 +58,18 @@ static int helper_interval(const struct helper *h)
  */
 static void helper_sleep(struct helper *h, bool quiet, uint64_t round_at)
 {
-	const uint64_t now = now_ms();
-	const bool waits = h->wants_since || h->stateless || h->rebuild.began ||
-			   (h->st.group.trim_policy != PAXOS_TRIM_MANUAL && helper_is_crowded(h));
+	const struct paxosnl_group *g = &h->st.group;
+	const uint64_t now = now_ms(), left = MAX(h->machine.wake_at, now) - now;
+	const int events = h->child.shared && !h->child.listens ? h->child.events : -1;
+	const bool waits = h->machine.status.phase > PHASE_PASSED ||
+			   (g->trim_policy != PAXOS_TRIM_MANUAL && helper_is_crowded(h));
 
 	if (quiet && !waits && round_at > now)
 		stop_wait(watch_fd(h->st.nl), (int)(round_at - now));
 	else
-		poll(NULL, 0, helper_interval(h));
-	h->used = h->st.group.log_used;
+		poll(&(struct pollfd){ events, POLLIN }, 1,
+		     (int)MIN(g->has_identity ? left : ROUND, (uint64_t)helper_interval(h)));
+	h->used = g->log_used;
 }
 
 static int helper_loop(struct helper *h, pid_t listener, int lock)
@@ -83,6 +86,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 		return EXIT_REFUSED;
 	}
 	h->copied = s.instance;
+	report_phase(h->st.name, &h->shown);
 	snapshot_close(&s);
 	while (!stop_asked()) {
 		/* The listener has its own process by now, which must not inherit the channel. */
@@ -96,23 +100,22 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 			break;
 		if (round && !fstat(lock, &file) && !file.st_nlink)
 			return DIRECTORY_GONE;
-		helper_note_prefix(h, g->prefix);
+		rebuild_note_prefix(&h->machine, g->prefix, now_ms());
 		/* helper_trim() reports an error. */
 		if (round)
 			application_follow(&h->st, &h->followed);
-		rebuild_step(h);
 		helper_search(h, round);
 		helper_trim(h, round);
 		if (round) {
 			if (waitpid(listener, NULL, WNOHANG) && !stop_asked())
 				return fail("the process that serves the members has ended");
 			helper_expire(h);
-			helper_catch_up(h);
 			round_at = now_ms() + ROUND;
 		}
 		if (g->has_identity)
-			helper_renew(h);
-		progress_catch_up(h->ctl, h->st.name, g->node);
+			helper_step(h, round);
+		if (!h->child.shared || h->child.listens)
+			progress_catch_up(h->ctl, h->st.name, g->node);
 		helper_sleep(h, quiet, round_at);
 	}
 	return EXIT_DONE;
@@ -171,13 +174,14 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	/* The host has left and joined again, so all that the helper knows is outdated. */
 	while (rc == DIRECTORY_GONE) {
 		close(lock);
-		rebuild_end(&h);
+		helper_release(&h);
 		h = (struct helper){ .ctl = ctl, .st = h.st, .idle = h.idle, .share = h.share };
 		lock = helper_lock(&h.st);
 		if (lock < 0)
 			return fail_kernel(ctl->nl, "group \"%s\"", name);
 		rc = helper_loop(&h, listener, lock);
 	}
+	helper_release(&h);
 	close(lock);
 	return rc;
 }

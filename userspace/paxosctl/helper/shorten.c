@@ -68,7 +68,8 @@ void helper_search(struct helper *h, bool round)
 	if (h->st.group.trim_policy != PAXOS_TRIM_AUTO || !(first || (round && due)))
 		return;
 	h->searched_crowded |= first;
-	h->answered = auto_search(&h->search, &h->st, !crowded && now - h->rose_at >= ROUND);
+	h->answered = auto_search(&h->search, &h->st,
+				  !crowded && !rebuild_sees_writes(&h->machine, now));
 	h->search_at = now_ms() + ASK_AGAIN + 20 * (now_ms() - now);
 }
 
@@ -81,29 +82,9 @@ static uint64_t helper_unkept_bytes(struct helper *h, bool round)
 	const uint64_t limit = auto_unkept(&h->eighths, &h->st);
 
 	if (limit <= h->st.group.trim && round && group_filling(&h->st.group) &&
-	    now_ms() - h->rose_at >= ROUND && now_ms() - h->trimmed_at >= ROUND)
+	    !rebuild_sees_writes(&h->machine, now_ms()) && now_ms() - h->trimmed_at >= ROUND)
 		return helper_oldest(h);
 	return limit;
-}
-
-/* Note what the members have said. If the trim waits for them, back off. */
-static void helper_note_plan(struct helper *h, const struct trim_view *v,
-			     const struct trim_plan *plan)
-{
-	const bool alone = plan->action == TRIM_RENEW && plan->reason >= WHY_ALONE;
-	const bool waits = alone || (plan->enough && plan->limit <= v->trim);
-	const uint64_t now = now_ms();
-
-	h->helped = plan->helped ? : h->helped;
-	h->alone_since = alone ? h->alone_since ? : now : 0;
-	h->waits_since = waits ? h->waits_since ? : now : 0;
-	h->was_filling = v->filling;
-	h->survey_at = !waits ? 0 : plan->reason == WHY_ROOM ? now + ROUND :
-		       now + MIN(LOOK_BUSY + (now - h->waits_since) / 4, ROUND);
-	if (v->policy != PAXOS_TRIM_AUTO || (plan->enough && trim_awaits_state(v)))
-		h->may_pass = plan->passes && (v->kept || store_has_position(&h->st));
-	if (plan->passes)
-		h->enough_at = now;
 }
 
 /* If the entries are of other topics, the application can keep its state. Try that first. */
@@ -131,13 +112,14 @@ static bool helper_carries(struct helper *h, const struct trim_view *v)
 static uint64_t helper_pace(struct helper *h, uint64_t limit, bool round)
 {
 	const uint64_t before = h->limit;
+	struct rebuild_view members = { .highest = 0 };
 	uint64_t to;
 
 	if (round)
 		h->limit = limit;
 	if (limit <= h->st.group.trim)
 		return limit;
-	to = helper_is_crowded(h) ? helper_oldest(h) : helper_members(h).lowest;
+	to = helper_is_crowded(h) ? helper_oldest(h) : helper_members(h, &members);
 	return MIN(to, helper_is_crowded(h) ? limit : MIN(limit, before));
 }
 
@@ -145,10 +127,11 @@ static void helper_follow_plan(struct helper *h, const struct trim_view *v, stru
 			       const struct trim_wish *wish)
 {
 	const struct trim_plan plan = plan_make(&h->st, v, wish, 0);
+	struct rebuild *r = &h->machine;
 	int rc;
 
-	helper_note_plan(h, v, &plan);
-	if (h->alone_since && now_ms() - h->alone_since >= ASK_QUIET) {
+	rebuild_note_plan(r, v, &plan, plan.passes && store_has_position(&h->st), now_ms());
+	if (r->trims.alone_since && now_ms() - r->trims.alone_since >= ASK_QUIET) {
 		plan_explain(&h->st, v, s, &plan);
 		helper_complain(h, TROUBLE_TRIM, "trim the log");
 	}
@@ -168,7 +151,7 @@ void helper_trim(struct helper *h, bool round)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	const bool crowded = helper_is_crowded(h), by_bytes = g->trim_policy == PAXOS_TRIM_AUTO;
-	struct trim_wish wish = { .unanswered = !h->answered, .first = h->helped };
+	struct trim_wish wish = { .unanswered = !h->answered, .first = h->machine.trims.helped };
 	struct trim_view v;
 	struct snapshot s;
 
@@ -186,8 +169,7 @@ void helper_trim(struct helper *h, bool round)
 		helper_mended(h, TROUBLE_TRIM);
 	if (!by_bytes)
 		wish.to = helper_pace(h, trim_plan(&v, NULL, &wish).limit, round);
-	if (now_ms() >= h->survey_at || v.filling > h->was_filling ||
-	    trim_plan(&v, NULL, &wish).action != TRIM_ASK)
+	if (rebuild_may_plan(&h->machine, &v, &wish, now_ms()))
 		helper_follow_plan(h, &v, &s, &wish);
 	snapshot_close(&s);
 }

@@ -6,7 +6,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
-#include "commands.h"
+#include "run.h"
 #include "trim/trim.h"
 
 /* Signs of life, see answer_sign(). Each must fall into another wait of the receiver. */
@@ -43,7 +43,7 @@ static int answer_holdings(struct transfer *t, struct store *st, uint64_t how)
 	struct holdings h;
 	const int rc = holdings_read(st, how, &h) ? : transfer_put_holdings(t, &h);
 
-	if (!rc && h.has_copy && how != HOLDINGS_UNREAD)
+	if (!rc && h.extended && how != HOLDINGS_UNREAD)
 		holdings_verify(st);
 	return rc;
 }

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Declarations that the files of "snapshot run" share. */
+#ifndef PAXOSCTL_HELPER_H
+#define PAXOSCTL_HELPER_H
+
+#include "trim/auto.h"
+#include "trim/trim.h"
+#include "util/report.h"
+
+/* The memory that the helper shares with the child that makes a transfer. */
+struct shared {
+	struct transfer t;
+	struct rebuild_event event;	/* valid when the child has signalled it */
+	char text[ERROR_MAX];		/* why it could not keep the snapshot, empty = no error */
+	uint32_t share;			/* see rebuild_share() */
+};
+
+struct child {
+	struct shared *shared;		/* NULL = there is no connection */
+	pid_t pid;			/* 0 = it has ended */
+	int orders;			/* a byte starts the transfer, and closing ends it */
+	int events;			/* a byte signals an event */
+	bool receives;			/* the transfer has started */
+	bool listens;			/* the child waits for an order, or is about to exit */
+};
+
+/* A run of "snapshot run". Times are in ms. */
+struct helper {
+	struct ctl *ctl;
+	struct store st;
+	uint32_t idle;			/* a session that is unused for so long expires */
+	uint32_t share;			/* the setting for rebuild_share(), 0 = a default */
+	struct rebuild machine;
+	struct rebuild_status shown;	/* as health has it */
+	struct child child;
+	uint64_t kept;			/* the entries after this instance are kept, 0 = none */
+	int keeping;			/* by this lock */
+	int errors[PAXOS_NODE_MAX];	/* the last one of each source is not printed again */
+	int patience[PAXOS_NODE_MAX];	/* &transfer.patience for each source */
+	struct start start;
+	uint64_t copied;		/* last snapshot that was fetched, carried or found */
+	uint64_t registered;		/* last state that application_register() has dealt with */
+	uint64_t used;			/* the group's log_used before the last sleep */
+	uint64_t limit;			/* the policy let this instance go in the last round */
+	uint64_t carried;		/* the last position that was to be carried, not passed */
+	uint64_t trimmed_at;
+	struct eighths eighths;
+	struct search search;
+	uint64_t followed;		/* see application_follow() */
+	bool answered;			/* the last search has got all answers that a trim needs */
+	uint64_t search_at;		/* earliest time of the next search */
+	bool searched_crowded;		/* a search has run while the log was crowded */
+	uint64_t mark;			/* decided prefix when the sessions were last examined */
+	uint64_t mark_at;
+	unsigned int troubles;		/* bit N: health may show enum trouble N */
+	const char *said;		/* the last action that failed */
+	uint64_t said_at;
+};
+
+/* print.c */
+
+void helper_mended(struct helper *h, enum trouble kind);
+void helper_complain(struct helper *h, enum trouble kind, const char *what);
+void helper_say(struct helper *h, const char *event, uint64_t instance);
+void helper_say_fetched(struct helper *h);
+void helper_say_actions(struct helper *h, unsigned int actions, const struct rebuild_event *e);
+
+/* receive.c */
+
+int child_begin(struct helper *h);
+bool child_has_event(struct child *c, int ms, struct rebuild_event *e);
+void child_receive(struct child *c);
+void child_stop(struct child *c);
+void child_end(struct child *c);
+
+/* step.c */
+
+bool helper_is_crowded(const struct helper *h);
+uint64_t helper_members(struct helper *h, struct rebuild_view *v);
+void helper_step(struct helper *h, bool round);
+void helper_release(struct helper *h);
+
+/* shorten.c */
+
+void helper_search(struct helper *h, bool round);
+void helper_trim(struct helper *h, bool round);
+
+/* expire.c */
+
+void helper_expire(struct helper *h);
+
+#endif /* PAXOSCTL_HELPER_H */

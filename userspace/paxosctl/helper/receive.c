@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A child makes one request for a snapshot and its transfer, so that the helper trims meanwhile.
+ * The helper owns the connection, and can end it while the child hangs on a disk.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/param.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "helper.h"
+#include "netlink/nl.h"
+
+/* The last blocks have taken @took microseconds. Returns true if the helper ends the transfer. */
+static bool child_pause(uint64_t took, void *child)
+{
+	const struct child *c = child;
+	const uint32_t share = __atomic_load_n(&c->shared->share, __ATOMIC_RELAXED);
+	const uint64_t us = MIN(took * (100 - share) / share, 1000000 * TCP_SILENT_S / 2);
+	const struct timespec time = { (time_t)(us / 1000000), (long)(us % 1000000) * 1000 };
+
+	return ppoll(&(struct pollfd){ c->orders, POLLIN }, 1, &time, NULL);
+}
+
+static int child_ask(struct helper *h, const struct paxosnl_member *source, struct snapshot *s)
+{
+	const uint32_t patience = h->st.nl->lock_patience;
+	struct rebuild_event *e = &h->child.shared->event;
+	struct transfer *t = &h->child.shared->t;
+	int rc = paxosnl_open(&h->st.nl);
+
+	if (rc || poll(&(struct pollfd){ t->fd, POLLOUT }, 1, 1000 * TCP_SILENT_S) <= 0)
+		return rc ? : -ETIMEDOUT;
+	h->st.nl->lock_patience = patience;
+	rc = tcp_connect_end(t->fd, 0) ? : transfer_ask(t, &h->st, h->machine.attempt.least, s);
+	*e = (struct rebuild_event){ .instance = s->instance, s->body, s->has_state };
+	/* A source that verified its snapshot now would undo the pauses of the transfer. */
+	e->told = h->machine.attempt.inquires && (rc ? rc == -ENODATA : s->has_state) &&
+		  !ask_one(&h->st, source, HOLDINGS_UNREAD, &e->has);
+	if (!e->told)
+		e->has = (struct holdings){ .trim = 0 };
+	return rc;
+}
+
+static int child_run(struct helper *h, const struct paxosnl_member *source)
+{
+	struct shared *shared = h->child.shared;
+	struct snapshot s = { .fd = -1 };
+	int rc = child_ask(h, source, &s);
+	char order;
+
+	if (rc)
+		return rc;
+	if (write(h->child.events, "", 1) < 1 || read(h->child.orders, &order, 1) < 1) {
+		transfer_end(&shared->t);
+		_exit(EXIT_DONE);
+	}
+	rc = transfer_receive(&shared->t, &h->st, &s);
+	if (rc)
+		return rc;
+	rc = store_update(&h->st) ? : transfer_keep(&shared->t, &h->st, &s);
+	snprintf(shared->text, sizeof(shared->text), "%s", rc ? paxosnl_error(h->st.nl) : "");
+	return rc;
+}
+
+/* Start a child for the machine's attempt. Returns 0 or a negative errno. */
+int child_begin(struct helper *h)
+{
+	const struct rebuild_attempt *a = &h->machine.attempt;
+	int rc, orders[2] = { -1, -1 }, events[2] = { -1, -1 };
+	struct paxosnl_member source;
+	struct child *c = &h->child;
+	struct shared *shared;
+	pid_t pid = -1;
+
+	/* A killed child that hangs on the disk may still write to the file. */
+	if (c->pid && !waitpid(c->pid, NULL, WNOHANG))
+		return -EBUSY;
+	shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
+		      -1, 0);
+	if (shared == MAP_FAILED)
+		return -errno;
+	rc = paxosnl_member_get(h->st.nl, h->st.name, a->source, &source) ? :
+	     tcp_connect_begin(&(struct tcp_caller){ &h->st }, &source.address);
+	shared->share = 100;
+	shared->t = (struct transfer){
+		rc, .needs_state = a->state, .patience = h->patience[a->source - 1],
+		.pause = child_pause, .data = c,
+	};
+	if (rc >= 0 && !pipe2(orders, O_CLOEXEC) && !pipe2(events, O_CLOEXEC))
+		pid = tcp_fork();
+	rc = rc < 0 ? rc : pid < 0 ? -errno : 0;
+	*c = (struct child){ shared, MAX(pid, 0), orders[!!pid], events[!pid] };
+	close(orders[!pid]);
+	close(events[!!pid]);
+	if (pid)
+		return rc;
+	shared->event.error = child_run(h, &source);
+	_exit(write(c->events, "", 1) < 1);
+}
+
+/* Wait up to @ms for the child's next event. */
+bool child_has_event(struct child *c, int ms, struct rebuild_event *e)
+{
+	char byte;
+
+	if (!c->shared || c->listens || poll(&(struct pollfd){ c->events, POLLIN }, 1, ms) <= 0)
+		return false;
+	c->listens = true;
+	if (read(c->events, &byte, 1) < 1)
+		c->shared->event.error = -ECHILD;
+	*e = c->shared->event;
+	e->kind = c->receives ? EVENT_RECEIVED : EVENT_ANSWERED;
+	/* The child has answered just before child_stop(), and takes no order any more. */
+	if (c->orders < 0 && !c->receives)
+		e->error = -EINTR;
+	return true;
+}
+
+void child_receive(struct child *c)
+{
+	c->receives = true;
+	c->listens = false;
+	if (write(c->orders, "", 1) < 1)
+		child_stop(c);
+}
+
+/* The child tells the source, which would report a connection that just breaks off. */
+void child_stop(struct child *c)
+{
+	if (c->shared && c->orders >= 0)
+		close(c->orders);
+	c->orders = -1;
+}
+
+void child_end(struct child *c)
+{
+	struct rebuild_event ignored;
+
+	if (!c->shared)
+		return;
+	child_stop(c);
+	if (c->pid && !c->listens && !child_has_event(c, LOOK_IDLE, &ignored))
+		kill(c->pid, SIGKILL);
+	/* The pipe ends with the child. */
+	if (c->pid && poll(&(struct pollfd){ c->events }, 1, LOOK_IDLE) > 0 &&
+	    waitpid(c->pid, NULL, 0) > 0)
+		c->pid = 0;
+	shutdown(c->shared->t.fd, SHUT_RDWR);
+	close(c->shared->t.fd);
+	close(c->events);
+	munmap(c->shared, sizeof(*c->shared));
+	c->shared = NULL;
+}

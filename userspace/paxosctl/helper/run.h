@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The helper of a node, as higher folders see it. */
+#ifndef PAXOSCTL_RUN_H
+#define PAXOSCTL_RUN_H
+
+#include "logic/rebuild.h"
+#include "peer/transfer.h"
+
+int helper_run(struct ctl *ctl, int argc, char **argv);
+int helper_probe(const struct store *st);
+bool helper_is_missing(struct ctl *ctl, const char *name);
+const char *helper_why(const struct rebuild_status *status);
+
+int answer_member(struct transfer *t, struct store *st, const struct transfer_hello *hello);
+void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s);
+void offer_start(struct store *st, uint64_t log_size, struct snapshot *s);
+
+#endif /* PAXOSCTL_RUN_H */
