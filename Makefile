@@ -204,6 +204,13 @@ fuzz:
 soak:
 	@$(call ktap,SEED=$(SEED) COUNT=$(COUNT) scripts/soak $(T))
 
+#: make repairs   run the helpers' decisions in virtual time, for SEEDS=10000 seeds from FROM=1 on;
+#:                SEED=N runs one seed and prints its events
+.PHONY: repairs
+repairs:
+	@$(MAKE) -s -C tests/repairs
+	@$(call ktap,build/repairs $(or $(SEED),$(FROM),1) $(if $(SEED),1,$(or $(SEEDS),10000)))
+
 #: make lin       test the linearizability checker on known histories and N=20000 random ones
 .PHONY: lin
 lin:
