@@ -121,17 +121,25 @@ bool rebuild_is_calm(const struct rebuild *r, const struct rebuild_view *v)
 	return r->status.phase == PHASE_IDLE && !r->works_since && !needs_any(r, v);
 }
 
-/* Is the node's application saving or loading, and not hung? */
+/*
+ * Is the node's application saving or loading, and not hung? One that tells no progress may only be
+ * slow, so it gets more time for the work that it begins after each futile attempt.
+ */
 static bool sees_work(const struct rebuild *r, const struct rebuild_view *v, uint64_t now)
 {
-	return v->works &&
-	       now < STALLS + (v->progress_at ? : r->works_since + r->result.bytes / SLOWEST);
+	const uint64_t pause = r->works_since >= r->pause.sampled_at ? r->pause.length : 0;
+	const uint64_t silence = r->result.bytes / SLOWEST * (1 + pause / deadline[PHASE_PAUSED]);
+
+	return v->works && now < STALLS + (v->progress_at ? : r->works_since + silence);
 }
 
 static void enter(struct rebuild *r, enum rebuild_phase phase, uint64_t now)
 {
 	if (phase != r->status.phase)
 		r->progress_at = now;
+	/* An obstacle shows until a member helps, and that of a pause ends with it. */
+	if (phase > PHASE_ASKING || r->status.phase == PHASE_PAUSED)
+		r->status.obstacle = OBSTACLE_NONE;
 	r->status.phase = phase;
 }
 
@@ -174,7 +182,7 @@ static unsigned int back_off(struct rebuild *r, uint64_t now)
 {
 	const uint64_t length = MIN(4 * r->pause.length ? : deadline[PHASE_PAUSED], PAUSE_MAX);
 
-	r->pause = (typeof(r->pause)){ length, now + length, now, r->highest };
+	r->pause = (typeof(r->pause)){ length, now + length, now, r->highest, r->works_since };
 	r->attempt.goal = 0;
 	return finish(r, now);
 }
@@ -203,7 +211,10 @@ static bool pause_lasts(struct rebuild *r, const struct rebuild_view *v, uint64_
 
 	if (v->log_size > r->attempt.log_size)
 		*p = (typeof(*p)){ .length = 0 };
-	if (r->counted_at > MAX(r->enough_at, p->sampled_at))
+	/* One count may miss a member that restarts. Members of release 0.3 never show a copy. */
+	if (r->enough_at && r->counted_at > MAX(r->enough_at + SAMPLE, p->sampled_at))
+		p->until = 0;
+	if (p->hangs && !v->works)
 		p->until = 0;
 	if (now < p->until && ms >= SAMPLE) {
 		if (2 * (r->highest - p->sample) * MAX(r->result.ms, ms) <= r->attempt.lasted * ms)
@@ -370,9 +381,11 @@ static unsigned int take_offer(struct rebuild *r, const struct rebuild_view *v,
 		keep_after(r, e->instance, true, now);
 		a->sent_at = now;
 		r->result.bytes = e->bytes;
+	} else if (repairs && !trim_needs_state(&v->log)) {
+		/* A trim would write a later snapshot, and the directory then refuses this one. */
+		r->keep = e->instance;
 	}
 	r->fetching = e->instance;
-	r->status.obstacle = OBSTACLE_NONE;
 	enter(r, PHASE_TRANSFER, now);
 	return DO_RECEIVE;
 }
@@ -511,6 +524,8 @@ static unsigned int begin_search(struct rebuild *r, const struct rebuild_view *v
 		obstruct(r, OBSTACLE_OWN_WORK, 0);
 		return wait_again(r, v, now);
 	}
+	if (r->status.obstacle != OBSTACLE_SOURCE && r->status.obstacle != OBSTACLE_NO_SAVE)
+		r->status.obstacle = OBSTACLE_NONE;
 	r->need.tried = 0;
 	r->need.stateless = 0;
 	return ask_next(r, v, now);

@@ -161,6 +161,7 @@ struct rebuild {
 		uint64_t until;
 		uint64_t sampled_at;
 		uint64_t sample;	/* @highest at that time */
+		bool hangs;		/* the pause also ends with the load that hangs */
 	} pause;
 	struct {
 		uint64_t helped;	/* see &trim_plan.helped */

@@ -67,6 +67,7 @@ void helper_say_actions(struct helper *h, unsigned int actions, const struct reb
 
 /* receive.c */
 
+bool child_reap(struct child *c);
 int child_begin(struct helper *h);
 bool child_has_event(struct child *c, int ms, struct rebuild_event *e);
 void child_receive(struct child *c);

@@ -67,6 +67,14 @@ static int child_run(struct helper *h, const struct paxosnl_member *source)
 	return rc;
 }
 
+/* Returns false while a child is left. */
+bool child_reap(struct child *c)
+{
+	if (c->pid && waitpid(c->pid, NULL, WNOHANG))
+		c->pid = 0;
+	return !c->pid;
+}
+
 /* Start a child for the machine's attempt. Returns 0 or a negative errno. */
 int child_begin(struct helper *h)
 {
@@ -78,7 +86,7 @@ int child_begin(struct helper *h)
 	pid_t pid = -1;
 
 	/* A killed child that hangs on the disk may still write to the file. */
-	if (c->pid && !waitpid(c->pid, NULL, WNOHANG))
+	if (!child_reap(c))
 		return -EBUSY;
 	shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 		      -1, 0);
@@ -146,8 +154,8 @@ void child_end(struct child *c)
 	child_stop(c);
 	if (c->pid && !c->listens && !child_has_event(c, LOOK_IDLE, &ignored))
 		kill(c->pid, SIGKILL);
-	/* The pipe ends with the child. */
-	if (c->pid && poll(&(struct pollfd){ c->events }, 1, LOOK_IDLE) > 0 &&
+	/* The pipe ends with the child. One that listens has no work for the disk. */
+	if (c->pid && poll(&(struct pollfd){ c->events }, 1, c->listens ? ASK_QUIET : ROUND) > 0 &&
 	    waitpid(c->pid, NULL, 0) > 0)
 		c->pid = 0;
 	shutdown(c->shared->t.fd, SHUT_RDWR);

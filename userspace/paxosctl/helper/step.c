@@ -120,7 +120,7 @@ void helper_release(struct helper *h)
 static struct rebuild_event step_act(struct helper *h, unsigned int actions,
 				     const struct rebuild_view *v, const struct snapshot *s)
 {
-	const struct rebuild *r = &h->machine;
+	struct rebuild *r = &h->machine;
 	struct trim_members m;
 	char path[PATH_MAX];
 	int rc;
@@ -140,7 +140,9 @@ static struct rebuild_event step_act(struct helper *h, unsigned int actions,
 		h->child.shared->share = rebuild_share(r, v->log.filling, h->share, now_ms());
 		h->child.shared->t.gentle = !r->attempt.sent_at;
 	}
-	if (actions & DO_RESIGN && !paxosnl_leader_resign(h->st.nl, h->st.name))
+	if (actions & DO_RESIGN && paxosnl_leader_resign(h->st.nl, h->st.name))
+		r->resigned = false;
+	else if (actions & DO_RESIGN)
 		helper_say(h, "hands-over", r->fetching);
 	if (actions & DO_RECEIVE)
 		child_receive(&h->child);
@@ -159,6 +161,7 @@ static void step_tidy(struct helper *h, struct rebuild_view *v, struct snapshot 
 	const bool whole = !g->needs_snapshot && (h->machine.rests || s->instance >= g->trim);
 	char path[PATH_MAX];
 
+	child_reap(&h->child);
 	store_renew_application(&h->st);
 	if (trim_has_state(&v->log))
 		store_note_application(&h->st);
@@ -185,24 +188,25 @@ void helper_step(struct helper *h, bool round)
 {
 	struct rebuild_event e = { EVENT_NONE };
 	struct rebuild *r = &h->machine;
+	const bool due = round || now_ms() >= r->wake_at ||
+			 (r->wake_at == UINT64_MAX && helper_is_crowded(h) &&
+			  h->st.group.trim_policy != PAXOS_TRIM_MANUAL);
 	struct rebuild_view v;
 	unsigned int actions;
 	struct snapshot s;
 
+	/* The helper may just have trimmed. Its loop reports an error. */
+	if ((!due && !h->child.shared) || store_update(&h->st))
+		return;
 	if (child_has_event(&h->child, 0, &e))
 		h->patience[r->attempt.source - 1] = h->child.shared->t.patience;
-	else if (!round && now_ms() < r->wake_at &&
-		 (r->wake_at != UINT64_MAX || !helper_is_crowded(h) ||
-		  h->st.group.trim_policy == PAXOS_TRIM_MANUAL))
+	else if (!due)
 		return;
 	if (e.kind == EVENT_RECEIVED && !e.error) {
 		h->copied = e.instance;
 		helper_say_fetched(h);
 	}
 	do {
-		/* The helper may just have trimmed. Its loop reports an error. */
-		if (store_update(&h->st))
-			return;
 		step_look(h, &e, &v, &s);
 		actions = rebuild_step(r, &v, &e, now_ms());
 		helper_say_actions(h, actions, &e);
