@@ -12,7 +12,7 @@ CTL := $(top)/userspace/paxosctl
 CC := clang
 COVERAGE :=
 
-fuzzers := decode cluster journal proposer netlink args config backup socket kv
+fuzzers := decode cluster journal proposer netlink args config backup socket kv etcd
 
 libs := libsodium libb2
 CPPFLAGS := -I$(CORE) -I$(LIB) -I$(CTL) -I$(top)/uapi -I. -D_GNU_SOURCE -DPAXOS_VERSION='"fuzzed"'
@@ -49,7 +49,9 @@ tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup
 KV := $(top)/userspace/kv
 include $(KV)/llhttp.mk
 kv := kv.c kv_log.c scratch.c $(O)/kv.a
-kv_sources := $(wildcard $(addprefix $(KV)/,util/*.c store/*.c net/*.c server/*.c))
+etcd := etcd.c $(O)/kv.a
+kv_sources := $(wildcard $(addprefix $(KV)/,util/*.c store/*.c net/*.c server/*.c)) \
+	$(KV)/admin/bolt.c $(KV)/admin/etcd_file.c
 
 all: $(fuzzers:%=$(O)/%)
 
@@ -65,8 +67,9 @@ $(O)/config: LDLIBS += $(call wrap,key_read getpwnam getgrnam)
 $(O)/socket: LDLIBS += $(call wrap,module_is_loaded paxosnl_open paxosnl_group_get \
 	paxosnl_entry_dump base_get base_put access_send)
 
-$(O)/kv $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o $(llhttp_flags)
-$(O)/kv: LDLIBS += $(call wrap,clock_now random_id password_hash) \
+$(O)/kv $(O)/etcd $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o $(llhttp_flags)
+$(O)/kv: LDLIBS += $(call wrap,clock_now random_id password_hash)
+$(O)/kv $(O)/etcd: LDLIBS += \
 	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls libxcrypt zlib $(llhttp_package))
 
 $(O)/kv.o/made: $(KV)/api.proto $(KV)/log.proto

@@ -313,7 +313,7 @@ def u5_snapshot_ends_when_logins_begin():
 
 
 def damaged_snapshot_is_refused_before_the_import():
-    with Etcd() as etcd, Group(1) as group, Group(1) as new:
+    with Group(1) as group, Group(1) as new:
         assert check(save(group[1]))["keys"] == "0"
         group[1].call("Put", key=b"a", value=b"value" * 300)
         group[1].call("Put", key=b"b")
@@ -336,9 +336,6 @@ def damaged_snapshot_is_refused_before_the_import():
         path.write_bytes(b"")
         assert "no file from" in check(path, 1)
         assert "No such file" in check(path.with_name("absent"), 1)
-        output(etcdctl_line(etcd.url, "snapshot", "save", path))
-        assert "from etcd" in check(path, 1)
-        assert "from etcd" in new[1].tool("--import", path, status=1)
 
 
 def stored_snapshot_loads():

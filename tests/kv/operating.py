@@ -390,7 +390,7 @@ def import_names_the_changes_that_it_has_missed():
             assert command.returncode == 0 and b"are not imported" in command.stderr.read()
 
 
-def make_mirror_is_the_way_back():
+def make_mirror_follows_the_store():
     def contents(client):
         return [(kv["key"], kv.get("value")) for kv in client.call("Range", **ALL).get("kvs", [])]
 
@@ -415,4 +415,4 @@ ktap.run([other_address_needs_tls_or_an_option,
           plain_clients_get_whole_answers, another_user_takes_over_one_host_at_a_time,
           import_keeps_revisions_versions_and_leases, import_reads_the_file_of_a_lost_group,
           unfinished_import_serves_nothing_and_can_be_repeated,
-          import_names_the_changes_that_it_has_missed, make_mirror_is_the_way_back])
+          import_names_the_changes_that_it_has_missed, make_mirror_follows_the_store])

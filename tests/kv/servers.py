@@ -45,11 +45,11 @@ def preload(home, source):
 class Etcd:
     is_ready = is_ready
 
-    def __init__(self, port=None, *options):
+    def __init__(self, port=None, *options, program=None):
         self.url, peer = (f"http://127.0.0.1:{n or next(ports)}" for n in (port, None))
         self.dir, self.peer = tempfile.TemporaryDirectory(), peer
         self.process = subprocess.Popen(
-            [os.environ["ETCD"], "--data-dir", self.dir.name, "--unsafe-no-fsync",
+            [program or os.environ["ETCD"], "--data-dir", self.dir.name, "--unsafe-no-fsync",
              "--log-level", "fatal", "--listen-client-urls", self.url,
              "--advertise-client-urls", self.url, "--listen-peer-urls", peer,
              "--initial-advertise-peer-urls", peer, "--initial-cluster", f"default={peer}",
@@ -57,7 +57,7 @@ class Etcd:
             env={"GOGC": "400", "GOMAXPROCS": "1"})
 
     def __enter__(self):
-        wait_for(lambda: is_ready(self))
+        wait_for(lambda: is_ready(self, "/health"))
         return self
 
     def __exit__(self, *_):

@@ -216,6 +216,9 @@ int main(int argc, char **argv)
 		else
 			admin_import(&options.from, &options.to);
 		break;
+	case EXPORT:
+		admin_export(&options.to, &options.target);
+		break;
 	case CHECK:
 		admin_check(options.file);
 		break;

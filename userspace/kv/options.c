@@ -12,15 +12,16 @@
 #define DEFAULT_URL	"http://127.0.0.1:2379"
 #define TOKEN_IDLE	3600
 #define ETCD_VERSION	"3.5.24"	/* the least that kubeadm 1.34 takes */
-#define CLIENT		(SET | SHOW | IMPORT | DROP_IMPORT)
+#define CLIENT		(SET | SHOW | IMPORT | DROP_IMPORT | EXPORT)
 
 static const char usage[] =
 	"usage: paxos-kv [OPTION...] GROUP\n"
 	"       paxos-kv --show [CLIENT]\n"
-	"       paxos-kv --set { quota=SIZE | history=REVISIONS } [CLIENT]\n"
+	"       paxos-kv --set { quota=SIZE | history=REVISIONS | revisions=short|long } [CLIENT]\n"
 	"       paxos-kv --import URL [SOURCE] [CLIENT]\n"
 	"       paxos-kv --import FILE [CLIENT]\n"
 	"       paxos-kv --drop-import [CLIENT]\n"
+	"       paxos-kv --export URL [TARGET] [CLIENT]\n"
 	"       paxos-kv --check FILE\n"
 	"       paxos-kv --reset-root GROUP [--password-file FILE]\n"
 	"\n"
@@ -43,6 +44,8 @@ static const char usage[] =
 	"          [--user NAME [--password-file FILE]].\n"
 	"SOURCE is [--from-ca FILE] [--from-cert FILE --from-key FILE]\n"
 	"          [--from-user NAME [--from-password-file FILE]].\n"
+	"TARGET is [--to-ca FILE] [--to-cert FILE --to-key FILE]\n"
+	"          [--to-user NAME [--to-password-file FILE]].\n"
 	"Without its file, a password is asked for. The file - is the standard input.\n";
 
 enum id {
@@ -50,7 +53,9 @@ enum id {
 	O_TOKEN_TTL, O_TOKEN_IDLE,
 	O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
 	O_USER, O_PASSWORD, O_FROM_USER, O_FROM_PASSWORD,
-	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_RESET_ROOT, O_CHECK, O_HELP, O_VERSION, OPTIONS,
+	O_TO_CERT, O_TO_KEY, O_TO_CA, O_TO_USER, O_TO_PASSWORD,
+	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_EXPORT, O_RESET_ROOT, O_CHECK,
+	O_HELP, O_VERSION, OPTIONS,
 };
 
 static const struct {
@@ -79,10 +84,16 @@ static const struct {
 	[O_PASSWORD] = { "password-file", true, CLIENT | RESET_ROOT },
 	[O_FROM_USER] = { "from-user", true, IMPORT },
 	[O_FROM_PASSWORD] = { "from-password-file", true, IMPORT },
+	[O_TO_CERT] = { "to-cert", true, EXPORT },
+	[O_TO_KEY] = { "to-key", true, EXPORT },
+	[O_TO_CA] = { "to-ca", true, EXPORT },
+	[O_TO_USER] = { "to-user", true, EXPORT },
+	[O_TO_PASSWORD] = { "to-password-file", true, EXPORT },
 	[O_SET] = { "set", true, SET },
 	[O_SHOW] = { "show", false, SHOW },
 	[O_IMPORT] = { "import", true, IMPORT },
 	[O_DROP_IMPORT] = { "drop-import", false, DROP_IMPORT },
+	[O_EXPORT] = { "export", true, EXPORT },
 	[O_RESET_ROOT] = { "reset-root", true, RESET_ROOT },
 	[O_CHECK] = { "check", true, CHECK },
 	[O_HELP] = { "help" },
@@ -122,8 +133,12 @@ static void parse_setting(Kv__Settings *s, const char *text)
 	} else if (bytes_are(name, "history")) {
 		s->is_case = KV__SETTINGS__IS_HISTORY;
 		s->history = number_of("history", value + 1, 0, INT32_MAX, false);
+	} else if (!strcmp(text, "revisions=short") || !strcmp(text, "revisions=long")) {
+		s->is_case = KV__SETTINGS__IS_SHORT_REVISIONS;
+		s->short_revisions = !strcmp(text, "revisions=short");
 	} else {
-		die(EXIT_FAILED, "invalid --set \"%s\": expected quota=SIZE or history=REVISIONS",
+		die(EXIT_FAILED,
+		    "invalid --set \"%s\": expected quota=SIZE, history=REVISIONS, revisions=short or revisions=long",
 		    text);
 	}
 }
@@ -175,7 +190,8 @@ static void parse_login(struct endpoint *e, const char *const *given, enum id us
 {
 	e->user = given[user];
 	e->password_file = given[user + 1];
-	e->user_option = user == O_USER ? "--user" : "--from-user";
+	e->user_option = user == O_USER ? "--user" : user == O_TO_USER ? "--to-user" :
+			 "--from-user";
 	if (e->password_file && !e->user)
 		die(EXIT_FAILED, "--%s needs %s", known[user + 1].name, e->user_option);
 	if (e->user && strchr(e->user, ':'))
@@ -282,6 +298,11 @@ void options_parse(struct options *o, int argc, char **argv)
 	o->to.files = files_of(given, O_CERT, o->to.url.tls);
 	if (o->task == SET)
 		parse_setting(&o->settings, given[O_SET]);
+	if (o->task == EXPORT) {
+		url_parse(&o->target.url, "--export", given[O_EXPORT]);
+		o->target.files = files_of(given, O_TO_CERT, o->target.url.tls);
+		parse_login(&o->target, given, O_TO_USER);
+	}
 	if (o->task == IMPORT) {
 		if (strstr(given[O_IMPORT], "://"))
 			url_parse(&o->from.url, "--import", given[O_IMPORT]);

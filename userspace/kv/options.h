@@ -10,6 +10,7 @@
 /* Bits, so that an option can belong to several. */
 enum task {
 	SERVE = 1, SET = 2, SHOW = 4, IMPORT = 8, DROP_IMPORT = 16, RESET_ROOT = 32, CHECK = 64,
+	EXPORT = 128,
 };
 
 struct options {
@@ -21,6 +22,7 @@ struct options {
 	unsigned int connections;
 	struct endpoint to;	/* its files are also those of a server */
 	struct endpoint from;
+	struct endpoint target;	/* the etcd of an export */
 	const char *file;	/* to check, or to import in place of @from, or NULL */
 	Kv__Settings settings;
 };

@@ -5,8 +5,6 @@
 #include "client.h"
 #include "store/store.h"
 
-#define AUTH	"/etcdserverpb.Auth/"
-
 static bool exists(struct client *to, const Kv__Account *a, bool is_user)
 {
 	Kv__RoleName role = KV__ROLE_NAME__INIT;
@@ -45,7 +43,7 @@ void import_account(Kv__Import *step, void *import)
 	free(name);
 }
 
-static void send_account(struct import *i, Kv__Account *a, bool is_user)
+void send_account(struct import *i, Kv__Account *a, bool is_user)
 {
 	Kv__Import step = KV__IMPORT__INIT;
 
@@ -92,7 +90,7 @@ static void copy_user(struct import *i, char *name)
 }
 
 /* AuthStatus is missing before etcd 3.5. */
-static bool has_logins(struct client *c)
+bool has_logins(struct client *c)
 {
 	const Kv__Login no_name = KV__LOGIN__INIT;
 

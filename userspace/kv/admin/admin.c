@@ -8,47 +8,77 @@
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <time.h>
 
 #include "client.h"
+#include "store/jump.h"
 #include "store/scan.h"
 
-#define PAGE_BYTES	(4 * MIB)	/* at which the pages from etcd stop growing */
-#define PAGE_KEYS	4096
+#define SET_PATH	"/paxoskv.Admin/Set"
 #define STEP_BYTES	(256 * KIB)	/* of keys in one entry, unless one key has more */
-#define JUMP_MIN	4000000000LL	/* more revisions than a recent file can lack */
+#define LONG_REVISION	100000000000000LL	/* the first that has 15 digits */
 
-static void call_admin(const struct endpoint *to, const char *path, const void *request)
+static const Kv__ShowResponse *show(struct client *c)
 {
-	struct client *c = client_open(to);
+	const Kv__Empty nothing = KV__EMPTY__INIT;
 
-	client_call(c, path, request, &kv__header_response__descriptor);
-	client_close(c);
+	return client_call(c, "/paxoskv.Admin/Show", &nothing, &kv__show_response__descriptor);
+}
+
+/* Returns NULL, or which server is too old. A store that has the setting keeps its format. */
+static const char *set_revisions(struct client *c, bool are_short)
+{
+	Kv__Settings setting = KV__SETTINGS__INIT;
+
+	setting.is_case = KV__SETTINGS__IS_SHORT_REVISIONS;
+	setting.short_revisions = are_short;
+	if (show(c)->short_revisions == are_short ||
+	    client_try(c, SET_PATH, &setting, &kv__header_response__descriptor))
+		return NULL;
+	if (client_code(c) == CODE_INVALID)
+		return "the server knows no short revisions: upgrade it";
+	if (client_code(c) != CODE_PRECONDITION)
+		client_fail(c, NULL);
+	return client_message(c);
 }
 
 void admin_set(const struct endpoint *to, const Kv__Settings *settings)
 {
-	call_admin(to, "/paxoskv.Admin/Set", settings);
+	struct client *c = client_open(to);
+	const char *why;
+
+	if (settings->is_case == KV__SETTINGS__IS_SHORT_REVISIONS) {
+		why = set_revisions(c, settings->short_revisions);
+		if (why)
+			client_fail(c, why);
+		if (settings->short_revisions && show(c)->header->revision >= LONG_REVISION)
+			say("warning: the revision is long already, and it never falls");
+	} else {
+		client_call(c, SET_PATH, settings, &kv__header_response__descriptor);
+	}
+	client_close(c);
 }
 
 void admin_drop_import(const struct endpoint *to)
 {
+	struct client *c = client_open(to);
 	Kv__Import drop = KV__IMPORT__INIT;
 
 	drop.step = KV__IMPORT__STEP__DROP;
-	call_admin(to, IMPORT_PATH, &drop);
+	client_call(c, IMPORT_PATH, &drop, &kv__header_response__descriptor);
+	client_close(c);
 }
 
 void admin_show(const struct endpoint *to)
 {
-	const Kv__Empty nothing = KV__EMPTY__INIT;
 	struct client *c = client_open(to);
-	const Kv__ShowResponse *r = client_call(c, "/paxoskv.Admin/Show", &nothing,
-						&kv__show_response__descriptor);
+	const Kv__ShowResponse *r = show(c);
 
 	printf("quota %" PRId64 "\nhistory %" PRId64 "\nused %" PRId64 "\n", r->quota, r->history,
 	       r->used);
 	printf("revision %" PRId64 "\ncompacted %" PRId64 "\n", r->header->revision, r->compacted);
+	/* Scripts for earlier releases may expect a number in each line. */
+	if (r->short_revisions)
+		printf("revisions short\n");
 	client_close(c);
 }
 
@@ -58,31 +88,54 @@ void send_step(const struct import *i, Kv__Import *step)
 	client_call(i->to, IMPORT_PATH, step, &kv__header_response__descriptor);
 }
 
-void import_begin(struct import *i, const struct endpoint *to)
+static void import_begin(const struct import *i)
 {
 	Kv__Import step = KV__IMPORT__INIT;
 
-	i->to = client_open(to);
 	step.revision = i->revision;
 	send_step(i, &step);
 	client_advise("the import is not complete: repeat it, or run \"paxos-kv --drop-import\"");
 }
 
-void import_end(const struct import *i)
+static void copy_settings(struct client *to, const struct settings *s)
 {
-	Kv__Import step = KV__IMPORT__INIT;
+	Kv__Settings setting = KV__SETTINGS__INIT;
+	const int64_t quota = show(to)->quota;
+	const char *why;
 
-	step.step = KV__IMPORT__STEP__END;
-	step.count = i->keys;
-	step.logins = i->logins;
-	send_step(i, &step);
-	printf("imported %" PRId64 " keys and %zu leases at revision %" PRId64 "\n", i->keys,
-	       i->leases, i->revision);
-	if (i->leases)
-		say("the leases begin anew: each has its whole TTL from now");
-	if (i->logins)
-		say("logins are on, as in the source");
-	client_close(i->to);
+	setting.is_case = KV__SETTINGS__IS_QUOTA;
+	setting.quota = MAX(quota, s->quota);
+	client_call(to, SET_PATH, &setting, &kv__header_response__descriptor);
+	setting.is_case = KV__SETTINGS__IS_HISTORY;
+	setting.history = s->history;
+	client_call(to, SET_PATH, &setting, &kv__header_response__descriptor);
+	why = s->short_revisions ? set_revisions(to, true) : NULL;
+	if (why)
+		say("warning: run \"paxos-kv --set revisions=short\" later: %s", why);
+}
+
+void import_begin_file(struct import *i, const struct endpoint *to, int64_t last,
+		       const struct settings *settings)
+{
+	const Kv__ShowResponse *store;
+	bool wants_short;
+	int64_t clock;
+
+	i->to = client_open(to);
+	store = show(i->to);
+	clock = clock_real();
+	last = MAX(last, store->header->revision);
+	wants_short = store->short_revisions || (settings && settings->short_revisions);
+	i->revision = jump_at_import(last, clock, wants_short);
+	import_begin(i);
+	if (clock <= MAX(last, CLOCK_START))
+		say("warning: the clock is behind the file, so later revisions may repeat");
+	if (wants_short && i->revision >= LONG_REVISION)
+		say("warning: the revision is long, since clients may have seen any short one");
+	else if (wants_short && settings && !settings->short_revisions)
+		say("the file lacks revisions=short: if its store has had 16 digits since, restart all clients");
+	if (settings)
+		copy_settings(i->to, settings);
 }
 
 static void send_leases(struct import *i)
@@ -99,7 +152,7 @@ static void send_leases(struct import *i)
 	i->n_grants = 0;
 }
 
-static void add_lease(struct import *i, int64_t id, int64_t ttl)
+void import_add_lease(struct import *i, int64_t id, int64_t ttl)
 {
 	struct Kv__Grant *g = &i->grants[i->n_grants++];
 
@@ -110,125 +163,102 @@ static void add_lease(struct import *i, int64_t id, int64_t ttl)
 		send_leases(i);
 }
 
-/* Leases have no revision. One that a key of the revision names is listed, or has ended. */
-static void copy_leases(struct import *i)
-{
-	const Kv__Empty nothing = KV__EMPTY__INIT;
-	const Kv__LeasesResponse *all = client_call(i->from, "/etcdserverpb.Lease/LeaseLeases",
-						    &nothing, &kv__leases_response__descriptor);
-	Kv__TimeToLive ask = KV__TIME_TO_LIVE__INIT;
-	const size_t count = all->n_leases;
-	const Kv__TimeToLiveResponse *r;
-	struct buffer ids = { NULL };
-	size_t n;
-
-	for (n = 0; n < count; n++)
-		buffer_add(&ids, &all->leases[n]->id, sizeof(int64_t));
-	for (n = 0; n < count; n++) {
-		ask.id = ((int64_t *)ids.data)[n];
-		r = client_call(i->from, "/etcdserverpb.Lease/LeaseTimeToLive", &ask,
-				&kv__time_to_live_response__descriptor);
-		if (r->grantedttl)
-			add_lease(i, ask.id, r->grantedttl);
-	}
-	send_leases(i);
-	buffer_free(&ids);
-}
-
-static void check_key(const struct import *i, Kv__KeyValue *kv)
+static void send_keys(struct import *i)
 {
 	Kv__Import step = KV__IMPORT__INIT;
-	const char *why = NULL;
 
+	send_leases(i);
 	step.step = KV__IMPORT__STEP__ADD;
-	step.id = i->id;
-	step.kvs = &kv;
-	step.n_kvs = 1;
-	if (kv__import__get_packed_size(&step) > MESSAGE_MAX)
+	step.kvs = i->kvs;
+	step.n_kvs = i->n_kvs;
+	if (step.n_kvs)
+		send_step(i, &step);
+	arena_free(&i->arena);
+	i->n_kvs = 0;
+	i->bytes = 0;
+}
+
+void import_add_key(struct import *i, struct bytes encoded)
+{
+	const char *why = NULL;
+	Kv__KeyValue *kv;
+	enum error error;
+
+	if (i->n_kvs == STEP_KEYS || i->bytes + encoded.length > STEP_BYTES)
+		send_keys(i);
+	kv = wire_unpack(&i->arena, &kv__key_value__descriptor, encoded, &error);
+	if (!kv)
+		die(EXIT_FAILED, "cannot import a key: %s", error_text(error));
+	if (encoded.length > IMPORT_KEY_MAX)
 		why = "it has more than 2 MiB with its value";
 	else if (!import_key_is_valid(kv, i->revision))
 		why = "its revisions or its version are not valid";
 	if (why)
 		client_fail(i->to, text_of("cannot import the key %s: %s; delete it in the source",
 					   quoted(bytes_of(kv->key)), why));
+	i->kvs[i->n_kvs++] = kv;
+	i->bytes += encoded.length;
 }
 
-/* Returns the bytes of the page. */
-static size_t copy_page(const struct import *i, const Kv__RangeResponse *page)
+void import_end(struct import *i)
 {
 	Kv__Import step = KV__IMPORT__INIT;
-	size_t n, size, bytes = 0, total = 0;
 
-	step.step = KV__IMPORT__STEP__ADD;
-	step.kvs = page->kvs;
-	for (n = 0; n < page->n_kvs; n++) {
-		check_key(i, page->kvs[n]);
-		size = kv__key_value__get_packed_size(page->kvs[n]);
-		if (step.n_kvs && bytes + size > STEP_BYTES) {
-			send_step(i, &step);
-			step.kvs += step.n_kvs;
-			step.n_kvs = 0;
-			bytes = 0;
-		}
-		step.n_kvs++;
-		bytes += size;
-		total += size;
-	}
+	send_keys(i);
+	step.step = KV__IMPORT__STEP__END;
+	step.count = i->keys;
+	step.logins = i->logins;
 	send_step(i, &step);
-	return total;
+	printf("imported %" PRId64 " keys and %zu leases at revision %" PRId64 "\n", i->keys,
+	       i->leases, i->revision);
+	if (i->leases)
+		say("the leases begin anew: each has its whole TTL from now");
+	if (i->logins)
+		say("logins are on, as in the source");
+	client_close(i->to);
 }
 
-static const Kv__RangeResponse *read_from(const struct import *i, Kv__Range *r, struct buffer *key)
+/* Leases have no revision. One that a key of the revision names is listed, or has ended. */
+static void copy_leases(struct import *i)
 {
-	r->key = (struct ProtobufCBinaryData){ key->length, key->data };
-	r->range_end = (struct ProtobufCBinaryData){ 1, (uint8_t *)"" };
-	r->revision = i->revision;
-	return client_call(i->from, "/etcdserverpb.KV/Range", r, &kv__range_response__descriptor);
-}
+	Kv__LeasesResponse *all = list_leases(i->from);
+	int64_t ttl;
+	size_t n;
 
-static void copy_keys(const struct import *i, struct buffer *key)
-{
-	Kv__Range range = KV__RANGE__INIT;
-	const Kv__RangeResponse *page;
-	const Kv__KeyValue *last;
-
-	for (range.limit = 16;;) {
-		page = read_from(i, &range, key);
-		if (copy_page(i, page) < PAGE_BYTES)
-			range.limit = MIN(range.limit * 2, PAGE_KEYS);
-		else
-			range.limit = MAX(range.limit / 4, 4);
-		if (!page->more || !page->n_kvs)
-			return;
-		last = page->kvs[page->n_kvs - 1];
-		key->length = 0;
-		buffer_add(key, last->key.data, last->key.len);
-		buffer_add(key, "", 1);
+	for (n = 0; n < all->n_leases; n++) {
+		ttl = ask_lease(i->from, all->leases[n]->id)->grantedttl;
+		if (ttl)
+			import_add_lease(i, all->leases[n]->id, ttl);
 	}
+	response_free(all);
 }
 
 void admin_import(const struct endpoint *from, const struct endpoint *to)
 {
 	struct import i = { .from = client_open(from), .id = random_id() };
-	Kv__Range count = KV__RANGE__INIT;
-	const Kv__RangeResponse *counted;
-	struct buffer key = { NULL };
+	struct listing keys = listing_begin(i.from);
+	struct buffer encoded = { NULL };
+	const Kv__KeyValue *kv;
+	int64_t latest;
 
-	buffer_add(&key, "", 1);
-	count.count_only = true;
-	counted = read_from(&i, &count, &key);
-	i.revision = counted->header->revision;
-	i.keys = counted->count;
-	import_begin(&i, to);
+	i.revision = keys.revision;
+	i.keys = keys.count;
+	i.to = client_open(to);
+	import_begin(&i);
 	copy_accounts(&i);
 	copy_leases(&i);
-	copy_keys(&i, &key);
-	counted = read_from(&i, &count, &key);
+	while ((kv = listing_next(&keys))) {
+		buffer_clear(&encoded);
+		wire_pack(&encoded, kv);
+		import_add_key(&i, buffer_bytes(&encoded));
+	}
+	send_keys(&i);
+	latest = listing_begin(i.from).revision;
 	import_end(&i);
-	if (counted->header->revision != i.revision)
+	if (latest != i.revision)
 		say("etcd has gone on to revision %" PRId64 ", and these changes are not imported",
-		    counted->header->revision);
-	buffer_free(&key);
+		    latest);
+	buffer_free(&encoded);
 	client_close(i.from);
 }
 
@@ -260,44 +290,16 @@ static struct store *open_file(const char *path)
 	return s;
 }
 
-/* E14: clients may have seen later revisions than the file has. A recovery takes the clock, too. */
-int64_t revision_after(int64_t last)
-{
-	struct timespec now;
-	int64_t clock;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	clock = (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
-	if (clock <= last)
-		say("warning: the clock is behind the file, so later revisions may repeat");
-	return clock > last ? clock : last + JUMP_MIN;
-}
-
-static void copy_stored_keys(const struct import *i, struct store *s)
+static void copy_stored_keys(struct import *i, struct store *s)
 {
 	const struct span all = span_of_all();
-	const struct key *k = key_first(s, all);
-	Kv__KeyValue *list[PAGE_KEYS];
 	const struct version *v;
-	enum error error;
+	const struct key *k;
 
-	while (k) {
-		Kv__RangeResponse page = { .kvs = list };
-		struct arena arena = { NULL };
-
-		for (; k && page.n_kvs < PAGE_KEYS && arena.size < PAGE_BYTES;
-		     k = key_next(k, all)) {
-			v = key_at(k, s->state.revision);
-			if (!v)
-				continue;
-			list[page.n_kvs++] = wire_unpack(&arena, &kv__key_value__descriptor,
-							 version_read(s, v), &error);
-			if (error)
-				die(EXIT_FAILED, "cannot import the key %s: %s",
-				    quoted(key_name(k)), error_text(error));
-		}
-		copy_page(i, &page);
-		arena_free(&arena);
+	for (k = key_first(s, all); k; k = key_next(k, all)) {
+		v = key_at(k, s->state.revision);
+		if (v)
+			import_add_key(i, version_read(s, v));
 	}
 }
 
@@ -305,19 +307,18 @@ static void import_store(const char *path, const struct endpoint *to)
 {
 	struct store *s = open_file(path);
 	struct import i = {
-		.id = random_id(), .revision = revision_after(s->state.revision),
-		.keys = (int64_t)s->live_keys, .logins = s->logins.enabled,
+		.id = random_id(), .keys = (int64_t)s->live_keys, .logins = s->logins.enabled,
 	};
+	const struct settings set = { s->state.quota, s->state.history, s->state.short_revisions };
 	const struct lease *l;
 	const struct node *n;
 
-	import_begin(&i, to);
+	import_begin_file(&i, to, s->state.revision, &set);
 	accounts_export(s, import_account, &i);
 	for (n = s->leases.first; n; n = n->next) {
 		l = container_of(n, struct lease, node);
-		add_lease(&i, l->id, l->ttl);
+		import_add_lease(&i, l->id, l->ttl);
 	}
-	send_leases(&i);
 	copy_stored_keys(&i, s);
 	import_end(&i);
 	store_close(s);
@@ -326,6 +327,8 @@ static void import_store(const char *path, const struct endpoint *to)
 void admin_import_file(const char *path, const struct endpoint *to)
 {
 	keep_server_off(path);
-	if (!admin_restore(path, to))
+	if (is_etcd_file(path))
+		admin_restore_etcd(path, to);
+	else if (!admin_restore(path, to))
 		import_store(path, to);
 }

@@ -18,6 +18,7 @@
 struct client {
 	const struct endpoint *endpoint;
 	const struct url *url;
+	const char *user;
 	char *password, *token;
 	char *verbatim;		/* the password to try next, or NULL: see password_read() */
 	int fd;
@@ -128,7 +129,7 @@ static void log_in(struct client *c)
 
 	free(c->token);
 	c->token = NULL;
-	login.name = (char *)c->endpoint->user;
+	login.name = (char *)c->user;
 	login.password = c->password;
 	r = client_try(c, "/etcdserverpb.Auth/Authenticate", &login,
 		       &kv__login_response__descriptor);
@@ -143,6 +144,16 @@ static void log_in(struct client *c)
 		c->token = text_of("%s", r->token);
 	else if (!client_got(c, ERR_LOGINS_OFF) && c->code != CODE_UNIMPLEMENTED)
 		client_fail(c, NULL);
+}
+
+void client_log_in_like(struct client *c, const struct client *like)
+{
+	char *password = text_of("%s", like->password);
+
+	free(c->password);
+	c->password = password;
+	c->user = like->user;
+	log_in(c);
 }
 
 static char *ask_password(const struct endpoint *e, char **verbatim)
@@ -162,6 +173,7 @@ struct client *client_open(const struct endpoint *e)
 
 	c->endpoint = e;
 	c->url = &e->url;
+	c->user = e->user;
 	c->password = e->user ? ask_password(e, &c->verbatim) : NULL;
 	if (e->url.tls && !tls_load(&e->files))
 		exit(EXIT_FAILED);
@@ -269,6 +281,11 @@ enum code client_code(const struct client *c)
 	return (enum code)c->code;
 }
 
+const char *client_message(const struct client *c)
+{
+	return c->message;
+}
+
 bool client_got(const struct client *c, enum error error)
 {
 	return !strcmp(c->message, error_text(error));
@@ -286,7 +303,30 @@ void client_fail(const struct client *c, const char *why)
 
 const char *client_password(const struct client *c, const char *user)
 {
-	return c->token && !strcmp(user, c->endpoint->user) ? c->password : NULL;
+	return c->token ? client_given_password(c, user) : NULL;
+}
+
+const char *client_given_password(const struct client *c, const char *user)
+{
+	return c->user && !strcmp(user, c->user) ? c->password : NULL;
+}
+
+const char *client_user(const struct client *c)
+{
+	return c->user;
+}
+
+void *client_keep(struct client *c)
+{
+	void *response = c->decoded;
+
+	c->decoded = NULL;
+	return response;
+}
+
+void response_free(void *response)
+{
+	protobuf_c_message_free_unpacked(response, NULL);
 }
 
 char *quoted(struct bytes b)

@@ -8,7 +8,11 @@
 #include "util/wire.h"
 
 #define IMPORT_PATH	"/paxoskv.Admin/Import"
+#define AUTH		"/etcdserverpb.Auth/"
+#define LEASE		"/etcdserverpb.Lease/"
 #define STEP_LEASES	1024
+#define STEP_KEYS	4096
+#define IMPORT_KEY_MAX	(MESSAGE_MAX - 17)	/* of a KeyValue; its step has the other bytes */
 
 struct endpoint {
 	struct url url;
@@ -29,6 +33,30 @@ struct import {
 	bool logins;			/* the source has them on */
 	Kv__Grant grants[STEP_LEASES];	/* the leases that are not sent yet */
 	size_t n_grants;
+	struct Kv__KeyValue *kvs[STEP_KEYS];	/* likewise the keys, which lie in @arena */
+	size_t n_kvs, bytes;
+	struct arena arena;
+};
+
+struct settings {
+	int64_t quota, history;
+	bool short_revisions;
+};
+
+/* The contents of a file. */
+struct counts {
+	int64_t revision, keys;
+	size_t leases, users, roles;
+	bool logins;
+};
+
+/* All keys of a server at one revision. */
+struct listing {
+	struct client *client;
+	int64_t revision, count;
+	int64_t limit;			/* of the next page */
+	Kv__RangeResponse *page;
+	size_t next;			/* in @page */
 };
 
 /* Any failure ends the process, with the exit status that fits. */
@@ -37,15 +65,24 @@ void client_close(struct client *c);
 /* Returns the response, which is valid until the next call. */
 void *client_call(struct client *c, const char *path, const void *request,
 		  const ProtobufCMessageDescriptor *gives);
-/* Returns NULL if the server refuses. The next three functions concern that refusal. */
+/* Makes the last response valid until response_free(). */
+void *client_keep(struct client *c);
+void response_free(void *response);
+/* Returns NULL if the server refuses. The next four functions concern that refusal. */
 void *client_try(struct client *c, const char *path, const void *request,
 		 const ProtobufCMessageDescriptor *gives);
 enum code client_code(const struct client *c);
+const char *client_message(const struct client *c);
 bool client_got(const struct client *c, enum error error);
 /* @why is NULL for the server's text. */
 __noreturn void client_fail(const struct client *c, const char *why);
 /* Returns NULL unless the server has taken a login of this user. */
 const char *client_password(const struct client *c, const char *user);
+/* Likewise, but also if the server has logins off. */
+const char *client_given_password(const struct client *c, const char *user);
+const char *client_user(const struct client *c);
+/* Logs in with the user and the password of @like, which may be @c. */
+void client_log_in_like(struct client *c, const struct client *like);
 /* Returns any bytes as a text for a message, from malloc(). */
 char *quoted(struct bytes b);
 /* Says this after the text of each later failure. */
@@ -63,19 +100,49 @@ void admin_reset_root(const char *group, const char *password_file);
 /* accounts.c */
 /* Sends a step that has one account, and says what the operator must know of that. */
 void import_account(Kv__Import *step, void *import);
+void send_account(struct import *i, Kv__Account *a, bool is_user);
 void copy_accounts(struct import *i);
+bool has_logins(struct client *c);
+
+/* listing.c */
+struct listing listing_begin(struct client *c);
+/* A key is valid until the next call. NULL ends the listing, and frees its memory. */
+const Kv__KeyValue *listing_next(struct listing *l);
+/* The result is for response_free(). */
+Kv__LeasesResponse *list_leases(struct client *c);
+/* The granted TTL is 0 if the lease has ended. */
+const Kv__TimeToLiveResponse *ask_lease(struct client *c, int64_t id);
+
+/* export_accounts.c */
+/* An etcd that requires a login may have its root, and no other account. */
+bool has_other_accounts(struct client *etcd);
+void export_accounts(struct client *store, struct client *etcd);
+void compare_accounts(struct client *store, struct client *etcd);
+
+/* export.c */
+__noreturn void export_differs(const struct client *etcd, const char *kind, struct bytes name);
+void admin_export(const struct endpoint *from, const struct endpoint *to);
+
+/* from_etcd.c */
+bool is_etcd_file(const char *path);
+void admin_check_etcd(const char *path);
+void admin_restore_etcd(const char *path, const struct endpoint *to);
 
 /* restore.c */
+void print_counts(const struct counts *c);
 void admin_check(const char *path);
 /* Returns false, and does nothing, if the file is not from "etcdctl snapshot save". */
 bool admin_restore(const char *path, const struct endpoint *to);
 
 /* admin.c */
-void import_begin(struct import *i, const struct endpoint *to);
+/* Begins above the file's revision @last. @settings is NULL if the file has none. */
+void import_begin_file(struct import *i, const struct endpoint *to, int64_t last,
+		       const struct settings *settings);
 void send_step(const struct import *i, Kv__Import *step);
-void import_end(const struct import *i);
-/* The revision at which the keys of a file with the revision @last go on. */
-int64_t revision_after(int64_t last);
+/* All leases come before the first key. */
+void import_add_lease(struct import *i, int64_t id, int64_t ttl);
+void import_add_key(struct import *i, struct bytes encoded);
+void import_end(struct import *i);
 void admin_set(const struct endpoint *to, const Kv__Settings *settings);
 void admin_show(const struct endpoint *to);
 void admin_import(const struct endpoint *from, const struct endpoint *to);

@@ -60,7 +60,7 @@ char *password_read(const char *path, const char *prompt, char **verbatim)
 		return read_file(path, verbatim);
 	if (!isatty(STDIN_FILENO))
 		die(EXIT_FAILED,
-		    "no terminal to ask for a password: use --password-file, or --from-password-file for the source of an import");
+		    "no terminal to ask for a password: use --password-file, --from-password-file for the source of an import, or --to-password-file for the target of an export");
 	typed = getpass(prompt);
 	if (!typed || !*typed)
 		die(EXIT_FAILED, "the password is empty");

@@ -8,18 +8,14 @@
 #include "client.h"
 #include "store/backup.h"
 
-#define BOLT_MAGIC	"\xed\xda\x0c\xed"	/* of etcd's files, at BACKUP_AT_VERSION */
-
 struct reader {
 	const char *path;
 	FILE *file;
 	crypto_hash_sha256_state sum;
 	uint64_t offset;
 	struct buffer bytes, last_key;
-	int64_t quota, history, revision;
-	int64_t keys;
-	size_t leases, users, roles;
-	bool logins;
+	struct settings set;
+	struct counts has;
 };
 
 static __noreturn void give_up(const struct reader *r, const char *why)
@@ -49,9 +45,6 @@ static bool reader_open(struct reader *r, const char *path)
 	*r = (struct reader){ path, fopen(path, "re") };
 	if (!r->file || (!fread(head, sizeof(head), 1, r->file) && ferror(r->file)))
 		die(EXIT_FAILED, "cannot read %s: %m", path);
-	if (!memcmp(head + BACKUP_AT_VERSION, BOLT_MAGIC, 4))
-		die(EXIT_FAILED, "%s is from etcd: restore it there, and import from the URL",
-		    path);
 	if (memcmp(head, BACKUP_MAGIC, BACKUP_AT_VERSION))
 		return false;
 	if (number_get(head + BACKUP_AT_VERSION, 4) > BACKUP_VERSION)
@@ -75,9 +68,9 @@ static void read_head(struct reader *r)
 	r->offset = 0;
 	crypto_hash_sha256_init(&r->sum);
 	head = take(r, BACKUP_HEAD);
-	r->quota = (int64_t)number_get(head + BACKUP_AT_QUOTA, 8);
-	r->history = (int64_t)number_get(head + BACKUP_AT_HISTORY, 8);
-	if (r->quota < QUOTA_MIN || r->quota > QUOTA_MAX || r->history < 0)
+	r->set.quota = (int64_t)number_get(head + BACKUP_AT_QUOTA, 8);
+	r->set.history = (int64_t)number_get(head + BACKUP_AT_HISTORY, 8);
+	if (r->set.quota < QUOTA_MIN || r->set.quota > QUOTA_MAX || r->set.history < 0)
 		give_up(r, "its settings are not valid");
 }
 
@@ -115,15 +108,15 @@ static void count_step(Kv__Import *step, void *reader)
 	size_t i;
 
 	for (i = 0; i < step->n_kvs; i++) {
-		if (!import_key_is_valid(step->kvs[i], r->revision) ||
+		if (!import_key_is_valid(step->kvs[i], r->has.revision) ||
 		    bytes_compare(bytes_of(step->kvs[i]->key), buffer_bytes(&r->last_key)) <= 0)
 			give_up(r, "a key is not valid or out of order");
 		buffer_set(&r->last_key, bytes_of(step->kvs[i]->key));
 	}
-	r->keys += (int64_t)step->n_kvs;
-	r->leases += step->n_leases;
-	r->users += step->n_users;
-	r->roles += step->n_roles;
+	r->has.keys += (int64_t)step->n_kvs;
+	r->has.leases += step->n_leases;
+	r->has.users += step->n_users;
+	r->has.roles += step->n_roles;
 }
 
 /* Calls @add with each step between the first and the last. */
@@ -136,43 +129,38 @@ static void read_all(struct reader *r, void (*add)(Kv__Import *step, void *data)
 	step = read_step(r, &arena);
 	if (step->step != KV__IMPORT__STEP__BEGIN || step->revision < 1)
 		give_up(r, "it has no revision");
-	r->revision = step->revision;
+	r->has.revision = step->revision;
+	r->set.short_revisions = step->short_revisions;
 	while ((step = read_step(r, &arena))->step == KV__IMPORT__STEP__ADD)
 		add(step, data);
-	if (step->step != KV__IMPORT__STEP__END || step->count != r->keys)
+	if (step->step != KV__IMPORT__STEP__END || step->count != r->has.keys)
 		give_up(r, "keys are missing");
-	r->logins = step->logins;
+	r->has.logins = step->logins;
 	arena_free(&arena);
 	read_tail(r);
+}
+
+void print_counts(const struct counts *c)
+{
+	printf("revision %" PRId64 "\nkeys %" PRId64 "\nleases %zu\n", c->revision, c->keys,
+	       c->leases);
+	printf("users %zu\nroles %zu\nlogins %s\n", c->users, c->roles, c->logins ? "on" : "off");
 }
 
 void admin_check(const char *path)
 {
 	struct reader r;
 
+	if (is_etcd_file(path))
+		return admin_check_etcd(path);
 	if (!reader_open(&r, path))
 		die(EXIT_FAILED, "%s is no file from \"etcdctl snapshot save\"", path);
 	read_all(&r, count_step, &r);
-	printf("revision %" PRId64 "\nkeys %" PRId64 "\nleases %zu\n", r.revision, r.keys,
-	       r.leases);
-	printf("users %zu\nroles %zu\nlogins %s\n", r.users, r.roles, r.logins ? "on" : "off");
-	printf("quota %" PRId64 "\nhistory %" PRId64 "\n", r.quota, r.history);
+	print_counts(&r.has);
+	printf("quota %" PRId64 "\nhistory %" PRId64 "\n", r.set.quota, r.set.history);
+	if (r.set.short_revisions)
+		printf("revisions short\n");
 	reader_close(&r);
-}
-
-static void copy_settings(const struct reader *r, struct client *to)
-{
-	const Kv__Empty nothing = KV__EMPTY__INIT;
-	const Kv__ShowResponse *now = client_call(to, "/paxoskv.Admin/Show", &nothing,
-						  &kv__show_response__descriptor);
-	Kv__Settings setting = KV__SETTINGS__INIT;
-
-	setting.is_case = KV__SETTINGS__IS_QUOTA;
-	setting.quota = MAX(now->quota, r->quota);
-	client_call(to, "/paxoskv.Admin/Set", &setting, &kv__header_response__descriptor);
-	setting.is_case = KV__SETTINGS__IS_HISTORY;
-	setting.history = r->history;
-	client_call(to, "/paxoskv.Admin/Set", &setting, &kv__header_response__descriptor);
 }
 
 static void load_step(Kv__Import *step, void *import)
@@ -192,12 +180,10 @@ bool admin_restore(const char *path, const struct endpoint *to)
 
 	if (is_backup) {
 		read_all(&r, count_step, &r);
-		i.revision = revision_after(r.revision);
-		i.keys = r.keys;
-		i.leases = r.leases;
-		i.logins = r.logins;
-		import_begin(&i, to);
-		copy_settings(&r, i.to);
+		i.keys = r.has.keys;
+		i.leases = r.has.leases;
+		i.logins = r.has.logins;
+		import_begin_file(&i, to, r.has.revision, &r.set);
 		read_all(&r, load_step, &i);
 		import_end(&i);
 	}

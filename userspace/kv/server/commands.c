@@ -103,6 +103,12 @@ static void add_from(unsigned int origin, struct call *call, const Kv__Entry *en
 
 	if (!c)
 		return call_fail(call, ERR_TOO_LARGE);
+	/* E14: the jump takes its clock from the first value, so no renewal may go ahead. */
+	if (entry->is_case == KV__ENTRY__IS_SERVER && entry->server->clock) {
+		TAILQ_REMOVE(&c->queue->commands, c, link);
+		TAILQ_INSERT_HEAD(&c->queue->commands, c, link);
+		c->queue->next = c;
+	}
 	c->origin = origin;
 	c->errand = errand;
 	if (errand)

@@ -265,6 +265,7 @@ static void announce(void)
 	self.name = (char *)server.options.name;
 	self.url = (char *)server.options.url;
 	self.format = FORMAT;
+	self.clock = server.store->state.short_revisions ? clock_real() : 0;
 	command_add_server(server.info.node, &self, &announcing);
 }
 

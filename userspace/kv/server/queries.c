@@ -155,6 +155,7 @@ void show_serve(struct call *call, const void *request)
 	(void)request;
 	show.quota = server.store->state.quota;
 	show.history = server.store->state.history;
+	show.short_revisions = server.store->state.short_revisions;
 	show.used = store_used(server.store);
 	show.compacted = MAX(server.store->state.compacted, 0);
 	wire_pack(&answer_begin()->bytes, &show);

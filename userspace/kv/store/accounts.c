@@ -259,7 +259,7 @@ static enum error delete_role(struct store *s, struct account *role, const char 
 	return count_change(s);
 }
 
-static bool is_same_range(const Kv__Permission *a, const Kv__Permission *b)
+bool is_same_range(const Kv__Permission *a, const Kv__Permission *b)
 {
 	return !bytes_compare(bytes_of(a->key), bytes_of(b->key)) &&
 	       !bytes_compare(bytes_of(a->range_end), bytes_of(b->range_end));
@@ -387,7 +387,7 @@ enum error login_change_in_vain(const Kv__LoginChange *c)
 }
 
 /* An empty hash stands for no password. */
-static bool hash_is_valid(const char *hash)
+bool hash_is_valid(const char *hash)
 {
 	return !*hash || (strlen(hash) == HASH_SIZE - 1 &&
 			  !fnmatch("$2[aby]$[0123][0123456789]$*", hash, 0) &&

@@ -54,6 +54,8 @@ bool account_restore(struct store *s, const struct label *label, struct bytes en
 bool logins_restore(struct store *s, struct bytes encoded);
 struct account *account_find(const struct tree *accounts, const char *name);
 bool account_has_role(const Kv__Account *user, const char *role);
+bool is_same_range(const Kv__Permission *a, const Kv__Permission *b);
+bool hash_is_valid(const char *hash);
 enum error check_login_change(const Kv__LoginChange *c);
 /* The answer of a store without accounts. ERR_NONE = the change adds one, or changes nothing. */
 enum error login_change_in_vain(const Kv__LoginChange *c);

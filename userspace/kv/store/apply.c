@@ -1,11 +1,37 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Applying one value of the log. */
+#include "jump.h"
 #include "store.h"
 
-/* E14: clients may have seen revisions that the recovery has lost, so none of them may return. */
-static void pass_recovery(struct store *s, uint64_t recovery)
+/* After a recovery, each server first sends its record. Returns 0 if the value has no clock. */
+static int64_t clock_in(struct bytes value)
 {
-	const int64_t revision = MAX((int64_t)recovery, s->state.revision + 1);
+	struct arena arena = { NULL };
+	const Kv__Entry *e;
+	enum error error;
+	int64_t clock;
+
+	if (value.length < VALUE_HEAD || value.data[1] != VALUE_WHOLE)
+		return 0;
+	e = entry_unpack(&arena, value.data[0],
+			 (struct bytes){ value.data + VALUE_HEAD, value.length - VALUE_HEAD },
+			 &error);
+	clock = !error && e->is_case == KV__ENTRY__IS_SERVER ? e->server->clock : 0;
+	arena_free(&arena);
+	return clock;
+}
+
+static int64_t revision_after(const Kv__State *state, int64_t recovery, struct bytes first)
+{
+	if (!state->short_revisions)
+		return MAX(recovery, state->revision + 1);
+	return jump_short_at_recovery(state->revision, recovery, clock_in(first) ? : recovery);
+}
+
+/* E14: clients may have seen revisions that the recovery has lost, so none of them may return. */
+static void pass_recovery(struct store *s, uint64_t recovery, struct bytes first)
+{
+	const int64_t revision = revision_after(&s->state, (int64_t)recovery, first);
 
 	if (s->state.importing) {
 		Kv__Import drop = KV__IMPORT__INIT;
@@ -64,6 +90,10 @@ static enum error set(struct store *s, const Kv__Settings *settings, unsigned in
 		return format_raise(s, settings->format, node);
 	if (settings->is_case == KV__SETTINGS__IS_HISTORY) {
 		s->state.history = settings->history;
+		return ERR_NONE;
+	}
+	if (settings->is_case == KV__SETTINGS__IS_SHORT_REVISIONS) {
+		s->state.short_revisions = settings->short_revisions;
 		return ERR_NONE;
 	}
 	if (settings->quota < MIN(s->state.quota, store_used(s)))
@@ -153,7 +183,7 @@ enum error store_apply(struct store *s, const struct log_value *value, struct an
 
 	s->instance = value->instance;
 	if (value->recovery != s->state.recovery)
-		pass_recovery(s, value->recovery);
+		pass_recovery(s, value->recovery, value->bytes);
 	/* E15: ballots may begin anew with a log, but the ids of its clients are random. */
 	if (!s->state.cluster)
 		s->state.cluster = (value->client ^ value->instance) ? : 1;

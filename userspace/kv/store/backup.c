@@ -56,6 +56,7 @@ void backup_add_front(struct buffer *out, const struct store *s)
 	number_put(head + BACKUP_AT_QUOTA, (uint64_t)s->state.quota, 8);
 	number_put(head + BACKUP_AT_HISTORY, (uint64_t)s->state.history, 8);
 	begin.revision = s->state.revision;
+	begin.short_revisions = s->state.short_revisions;
 	backup_add_step(out, &begin);
 	add_leases(out, s->leases.first);
 	accounts_export(s, add_account, out);

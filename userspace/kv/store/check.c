@@ -174,6 +174,8 @@ static bool setting_is_valid(const Kv__Settings *s)
 		return s->quota >= QUOTA_MIN && s->quota <= QUOTA_MAX;
 	case KV__SETTINGS__IS_HISTORY:
 		return s->history >= 0;
+	case KV__SETTINGS__IS_SHORT_REVISIONS:
+		return true;
 	default:
 		return s->is_case == KV__SETTINGS__IS_FORMAT;
 	}

@@ -19,7 +19,7 @@
 #include "layers.h"
 #include "pack.h"
 
-#define FILE_VERSION	2	/* the highest; a file has the format of its state */
+#define FILE_VERSION	3	/* the highest; a file has the format of its state */
 /* In each format, so that an earlier release reads on to the state, and ends there. */
 #define SNAPSHOT_MAGIC	"paxos-kv\0\0\0\1"	/* the last four bytes are the version */
 #define MAGIC_SIZE	(sizeof(SNAPSHOT_MAGIC) - 1)

@@ -10,6 +10,12 @@
 #define FIRST_FORMAT_FIELDS	KV__ENTRY__IS_IMPORT	/* the highest field of its Entry */
 #define FIRST_IMPORT_FIELDS	6
 #define NO_FIELD		19000			/* protocol buffers reserve this number */
+#define NO_SHORT_FIELD		15			/* our messages reserve this one */
+
+/* The field that format 3 adds to each kind of entry. */
+static const uint8_t third_format_fields[] = {
+	[KV__ENTRY__IS_SERVER] = 4, [KV__ENTRY__IS_SETTINGS] = 4, [KV__ENTRY__IS_IMPORT] = 11,
+};
 
 int64_t entry_format(const Kv__Entry *e)
 {
@@ -17,15 +23,22 @@ int64_t entry_format(const Kv__Entry *e)
 		return e->settings->quota > QUOTA_SMALL ? 2 : 1;
 	if (e->is_case == KV__ENTRY__IS_IMPORT)
 		return e->import->n_users || e->import->n_roles || e->import->logins ? 2 : 1;
+	if (e->is_case == KV__ENTRY__IS_SETTINGS)
+		return e->settings->is_case == KV__SETTINGS__IS_SHORT_REVISIONS ? 3 : 1;
 	return e->is_case > FIRST_FORMAT_FIELDS ? 2 : 1;
 }
 
-static bool may_have_later_field(struct bytes entry)
+static uint32_t third_format_field(uint32_t kind)
+{
+	return kind < ARRAY_SIZE(third_format_fields) ? third_format_fields[kind] : 0;
+}
+
+static bool may_have_later_field(struct bytes entry, int64_t format)
 {
 	struct field f;
 
 	while (wire_next(&entry, &f))
-		if (f.id > FIRST_FORMAT_FIELDS || f.id == KV__ENTRY__IS_IMPORT)
+		if ((format == 1 && f.id > FIRST_FORMAT_FIELDS) || third_format_field(f.id))
 			return true;
 	return false;
 }
@@ -52,13 +65,30 @@ static void hide_later_fields(struct bytes message, uint32_t highest, struct buf
 	buffer_add(out, message.data, message.length);
 }
 
+/* Only the number changes, so an entry is malformed exactly if release 0.4 finds it so. */
+static void hide_third_format(struct buffer *entry)
+{
+	struct bytes rest = buffer_bytes(entry);
+	struct field outer, f;
+	const uint8_t *tag;
+
+	while (wire_next(&rest, &outer))
+		for (tag = outer.bytes.data; wire_next(&outer.bytes, &f); tag = outer.bytes.data)
+			if (f.id == third_format_field(outer.id))
+				entry->data[tag - entry->data] |= NO_SHORT_FIELD << 3;
+}
+
 const Kv__Entry *entry_unpack(struct arena *a, int64_t format, struct bytes b, enum error *error)
 {
 	struct buffer known = { NULL };
 	const Kv__Entry *e;
 
-	if (format == 1 && may_have_later_field(b)) {
-		hide_later_fields(b, FIRST_FORMAT_FIELDS, &known);
+	if (format < 3 && may_have_later_field(b, format)) {
+		if (format == 1)
+			hide_later_fields(b, FIRST_FORMAT_FIELDS, &known);
+		else
+			buffer_set(&known, b);
+		hide_third_format(&known);
 		b = buffer_bytes(&known);
 	}
 	e = wire_unpack(a, &kv__entry__descriptor, b, error);

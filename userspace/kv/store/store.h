@@ -14,7 +14,7 @@
 #include "util/tree.h"
 #include "util/wire.h"
 
-#define FORMAT		2	/* the highest format that this release knows */
+#define FORMAT		3	/* the highest format that this release knows */
 #define FORMAT_RETIRED	INT64_MAX	/* in the record of a removed host, which blocks no rise */
 #define NODES_MAX	64
 #define ALARMS_MAX	256

@@ -10,6 +10,7 @@
 
 #include "readers.h"
 #include "tap.h"
+#include "store/jump.h"
 
 #define PUT(key, value)	"{put:{key:'" key "',value:'" value "'}}"
 #define ALL		"key:'~',range_end:'~'"
@@ -205,6 +206,31 @@ static void e3_format_1_knows_no_later_field(void)
 	check(r->store->state.revision == 64 - KV__ENTRY__IS_IMPORT);
 }
 
+/* Release 0.4 passes over these fields, even if they have the wrong type. */
+static void e3_only_format_3_has_short_revisions(void)
+{
+	static const char setting[] = "{settings:{short_revisions:true}}";
+	uint8_t history[] = { 0, VALUE_WHOLE, 1, 0x5a, 4, 0x10, 9, 0x20, 1 };
+	uint8_t record[] = { 0, VALUE_WHOLE, 1, 0x52, 4, 0x18, 3, 0x22, 0 };
+	struct replica *r = begin();
+	uint8_t format;
+
+	replica_raise(r);
+	for (format = 1; format < 3; format++) {
+		*history = format;
+		*record = format;
+		check(apply_as(r, format, 1, setting) == ERR_SETTING);
+		check(!apply_value(r, (struct bytes){ history, sizeof(history) }));
+		check(!apply_value(r, (struct bytes){ record, sizeof(record) }));
+		check(r->store->state.history == 9 && !r->store->state.short_revisions);
+	}
+	check(!apply_as(r, 3, 1, setting));
+	replica_reload(r);
+	replica_commit(r);
+	replica_reopen(r);
+	check(r->store->state.short_revisions);
+}
+
 static void e3_an_unknown_field_does_not_reach_the_log(void)
 {
 	/* A Txn with a Put of the key "a", which also has the field 15. */
@@ -353,6 +379,41 @@ static void e14_e15_a_recovery_lifts_the_revision_and_changes_the_id(void)
 	/* An import may have brought the revision beyond the instances. */
 	r->last.recovery = 901;
 	check(!apply(r, "{renew:{ID:1}}") && r->store->state.revision == 903);
+}
+
+static void e14_short_revisions_follow_only_a_good_clock(void)
+{
+	const int64_t now = 1800000000000000, brief = 10000000000000, far = 4000000000;
+	const int64_t late = 2700000000000000, hour = 3600000000;
+	const struct {
+		int64_t last, instance, clock, recovered, imported;
+	} cases[] = {
+		{ 5, now, now, brief, brief },
+		{ brief - 1, now, now, brief, brief },
+		{ 5, now + 1000, now, brief + 100, brief },
+		{ 5, now - hour, now, brief, brief },
+		{ 5, now + hour, now, now + hour, brief },
+		{ 5, 900, now, brief, brief },
+		{ brief, now, now, now, now },
+		{ now - 1, now, now, now, now },
+		{ now, now, now, now + far, now + far },
+		{ 5, now, 77, now, 5 + far },
+		{ brief, 900, 77, brief + far + 900, brief + far },
+		{ 5, late, late, late, late },
+	}, *c;
+	struct replica *r = begin();
+
+	replica_raise(r);
+	check(!apply(r, "{settings:{short_revisions:true}}"));
+	for (c = cases; c < cases + ARRAY_SIZE(cases); c++) {
+		check(jump_short_at_recovery(c->last, c->instance, c->clock) == c->recovered);
+		check(jump_at_import(c->last, c->clock, true) == c->imported);
+	}
+	r->last.recovery = (uint64_t)now;
+	check(!apply(r, PUT("a", "1")) && r->store->state.revision == brief + 1);
+	r->last.recovery += 100;
+	check(!apply(r, "{server:{format:3,clock:1800000000005000}}"));
+	check(r->store->state.revision == brief + 500 && r->store->state.compacted == brief + 500);
 }
 
 static void e16_deep_nesting_is_refused(void)
@@ -920,6 +981,7 @@ int main(void)
 	run(e3_a_later_format_waits_for_all_servers);
 	run(e3_only_format_2_has_a_large_quota);
 	run(e3_format_1_knows_no_later_field);
+	run(e3_only_format_3_has_short_revisions);
 	run(e3_an_unknown_field_does_not_reach_the_log);
 	run(e7_compaction_keeps_the_changes_at_its_revision);
 	run(e7_the_revision_outlasts_all_keys);
@@ -929,6 +991,7 @@ int main(void)
 	run(e10_an_expiry_is_void_after_a_renewal);
 	run(e13_pieces_outlast_a_snapshot_and_count_once);
 	run(e13_the_log_alone_drops_unfinished_pieces);
+	run(e14_short_revisions_follow_only_a_good_clock);
 	run(e14_e15_a_recovery_lifts_the_revision_and_changes_the_id);
 	run(e16_deep_nesting_is_refused);
 	run(e16_a_bad_value_changes_nothing);

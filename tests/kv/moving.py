@@ -1,0 +1,322 @@
+# SPDX-License-Identifier: GPL-2.0
+"""moving.py ETCD-3.4: short revisions, the import of etcd's own files, and the way back."""
+
+import contextlib
+import hashlib
+import os
+import pathlib
+import re
+import select
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+
+import ktap
+from gateway import PATIENCE, Gateway
+from rpc import Rpc
+from servers import Etcd, Group, certify, etcdctl_line, events, output, ports, refuses
+
+ALL = {"key": b"\0", "range_end": b"\0"}
+RELEASES = sys.argv[1], os.environ["ETCD"]
+ETCDUTL = pathlib.Path(os.environ["ETCD"]).with_name("etcdutl")
+CLOSED = 3, "etcdserver: user name is empty"
+ROOT = "--user", "root", "--password-file", "-"
+TO_ROOT = "--to-user", "root", "--to-password-file", "-"
+
+
+def etcd_of(program=None, *options):
+    return Etcd(None, "--bcrypt-cost=4", "--logger=zap", "--heartbeat-interval=10",
+                "--election-timeout=100", *options, program=program)
+
+
+def tool(server, *words, status=0, input="secret\n"):
+    done = subprocess.run(server.tool_line(*words), input=input, text=True, timeout=PATIENCE,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    assert done.returncode == status, (done.returncode, done.stdout)
+    return done.stdout
+
+
+def save(server, group, *options):
+    path = pathlib.Path(group.dir.name, "saved.db")
+    output(etcdctl_line(server.url, *options, "snapshot", "save", path))
+    return path
+
+
+def put(client):
+    return client.call("Put", key=b"route")["header"]["revision"]
+
+
+def login(server, name="root", password="secret"):
+    return Rpc(server.url, token=Rpc(server.url).call("Authenticate", name=name,
+                                                      password=password)["token"])
+
+
+def fill(client):
+    for lease, ttl in (7, 600), (2**62, 900):
+        client.call("LeaseGrant", ID=lease, TTL=ttl)
+    for n in range(60):
+        client.call("Txn", success=[
+            {"request_put": {"key": b"%d" % (n * 90 + i), "value": b"%d" % n * (i % 7),
+                             "lease": 7 * (i % 9 == 0)}} for i in range(100)])
+    client.call("Put", key=b"\xff" * 2000, value=bytes(1_500_000))
+    client.call("Compact", revision=30, physical=True)
+    client.call("DeleteRange", key=b"5", range_end=b"6")
+    for key in b"\0", b"55", b"app/a":
+        client.call("Put", key=key)
+
+
+def close(server):
+    client = Rpc(server.url)
+    for role in "root", "app":
+        client.call("RoleAdd", name=role)
+    client.call("RoleGrantPermission", name="app", perm={"key": b"app/", "range_end": b"app0"})
+    client.call("RoleGrantPermission", name="app", perm={"key": b"x", "permType": "WRITE"})
+    client.call("UserAdd", name="certified", options={"no_password": True})
+    for name, role in ("root", "root"), ("admin", "root"), ("bob", "app"):
+        client.call("UserAdd", name=name, password="secret")
+        client.call("UserGrantRole", user=name, role=role)
+    client.call("AuthEnable")
+    return login(server)
+
+
+def contents(root, *fields):
+    return ([[kv.get(field) for field in ("key", "value", "lease", *fields)]
+             for kv in root.call("Range", **ALL).get("kvs", [])],
+            {lease["ID"]: root.call("LeaseTimeToLive", **lease)["grantedTTL"]
+             for lease in root.call("LeaseLeases").get("leases", [])},
+            {name: root.call("UserGet", name=name).get("roles")
+             for name in root.call("UserList").get("users", [])},
+            {name: name == "root" or root.call("RoleGet", role=name).get("perm")
+             for name in root.call("RoleList").get("roles", [])})
+
+
+def e14_each_file_brings_its_settings_and_short_revisions():
+    with Group(1) as old:
+        for setting in "revisions=short", "quota=300M", "history=77":
+            old[1].tool("--set", setting)
+        seen = put(old[1]) + 10**9
+        path = save(old[1], old)
+        assert "revisions short" in output(["paxos-kv", "--check", path])
+        old[1].stop()
+        for file in path, old[1].file, path, path:
+            with Group(1) as new:
+                assert "warning" not in tool(new[1], "--import", file)
+                assert {"revisions short", "quota 314572800", "history 77"} <= set(
+                    new[1].tool("--show").splitlines())
+                save(new[1], old)
+                refuses(11, None, new[1].call, "Range", key=b"route", revision=seen)
+                seen = [put(new[1]) for _ in range(20)][-1]
+                as_in_lua = b'{"compare":[{"key":"cm91dGU=","target":"MOD","mod_revision":%.14g}]}'
+                assert seen < 10**14
+                assert b"succeeded" in Gateway(new[1].url).request("/v3/kv/txn",
+                                                                   as_in_lua % seen)[1]
+
+
+def e14_long_revisions_stay_long():
+    with Group(1) as first, Group(1) as second, Group(1) as third:
+        for setting in "revisions=short", "revisions=long":
+            first[1].tool("--set", setting)
+        assert "expected" in first[1].tool("--set", "revisions=tiny", status=1)
+        second[1].tool("--import", save(first[1], first))
+        assert "long already" in tool(second[1], "--set", "revisions=short")
+        path, seen = save(second[1], second), put(second[1])
+        assert "the revision is long" in tool(third[1], "--import", path)
+        assert put(third[1]) > seen > 10**15
+
+
+def file_of_etcd_is_imported_whole():
+    revisions = "create_revision", "mod_revision", "version"
+    for program in RELEASES:
+        with etcd_of(program) as etcd, Group(1) as group:
+            server = group[1]
+            assert "revision 1\nkeys 0\n" in output(["paxos-kv", "--check", save(etcd, group)])
+            fill(Rpc(etcd.url))
+            root = close(etcd)
+            last = root.call("DeleteRange", key=b"1")["header"]["revision"]
+            path, wanted = save(etcd, group, "--user=root:secret"), contents(root, *revisions)
+            server.tool("--set", "revisions=short")
+            assert "new password" not in tool(server, "--import", path)
+            refuses(*CLOSED, server.call, "Range", **ALL)
+            assert contents(login(server), *revisions) == wanted
+            assert login(server, "bob").call("Range", key=b"app/a")["count"] == 1
+            refuses(2, None, login, server, "certified")
+            assert last + 10**9 < put(login(server)) < 10**14
+            root.call("Compact", revision=last, physical=True)
+            assert output(["paxos-kv", "--check", save(etcd, group, "--user=root:secret")]) == (
+                f"revision {last}\nkeys {len(wanted[0])}\nleases 2\nusers 4\nroles 2\nlogins on\n")
+
+
+def bad_file_of_etcd_changes_nothing():
+    def summed(data):
+        return data[:-32] + hashlib.sha256(data[:-32]).digest()
+
+    with etcd_of(None, "--max-request-bytes=4000000") as etcd, Group(1) as group:
+        root = close(etcd)
+        root.call("Put", key=b"key", value=b"precious")
+        good = save(etcd, group, "--user=root:secret").read_bytes()
+        root.call("Put", key=b"big", value=bytes(3 << 20))
+        path, before = save(etcd, group, "--user=root:secret"), group[1].call("Hash")["hash"]
+        assert 'key "big"' in tool(group[1], "--import", path, status=2)
+        for data, why in (
+                (good.replace(b"precious", b"previous"), "its checksum is wrong"),
+                (good[:-32], "does not end with"), (good + b"\0", "does not end with"),
+                (good[:20], "does not end with"), (summed(good[:3 * 4096 + 32]), "too early"),
+                (summed(good[:20] + b"\3" + good[21:]), "unknown version"),
+                (summed(good[:32] + b"\xff" + good[33:]), "of its head"),
+                (summed(good[:8192].ljust(len(good), b"\0")), "a page"),
+                (summed(good.replace(b"3.5.0", b"3.6.0")), "another release"),
+                (summed(good.replace(b"lease", b"leash")), "bucket is missing"),
+                (summed(good.replace(b"\n\3key\x10\2", b"\n\3key\x10\3")), "a key"),
+                (summed(good.replace(b"bob", b"bo\0")), "a user")):
+            path.write_bytes(data)
+            assert why in output(["paxos-kv", "--check", path], 1), why
+            assert why in tool(group[1], "--import", path, status=1)
+        assert group[1].call("Hash")["hash"] == before and put(group[1]) == 2
+        group[1].call("DeleteRange", **ALL)
+        path.write_bytes(summed(good.replace(b"$2a$04$", b"$2a$20$")))
+        assert '"bob" needs a new password' in tool(group[1], "--import", path)
+
+
+def export_copies_all_and_closes_etcd():
+    with Group(1) as group:
+        fill(group[1])
+        wanted = contents(close(group[1]))
+        for program, user, other in zip(RELEASES, ("root", "admin"), ("admin", "root")):
+            with etcd_of(program) as etcd:
+                line = "--export", etcd.url, "--password-file", "-", "--user"
+                assert "--user root" in tool(group[1], *line[:2], status=2)
+                assert "permission denied" in tool(group[1], *line, "bob", status=2)
+                said = tool(group[1], *line, user)
+                assert f"exported {len(wanted[0])} keys and 2 leases" in said, said
+                assert set(re.findall(r'"(\w+)" needs a new', said)) == {other, "bob", "certified"}
+                assert "--bump-revision 1000066 " in said, said
+                refuses(*CLOSED, Rpc(etcd.url).call, "Range", **ALL)
+                refuses(None, None, login, etcd, "bob", "")
+                assert contents(login(etcd, user)) == wanted
+                login(etcd, user).call("UserChangePassword", name="bob", password="new")
+                assert login(etcd, "bob", "new").call("Range", key=b"app/a")["count"] == 1
+
+
+def export_needs_an_empty_etcd():
+    with Group(1) as group:
+        put(group[1])
+        for method, fields in (("Put", {"key": b"a"}), ("LeaseGrant", {"TTL": 600}),
+                               ("RoleAdd", {"name": "a"}), ("UserAdd", {"name": "root"})):
+            with etcd_of() as etcd:
+                Rpc(etcd.url).call(method, **fields)
+                before = contents(Rpc(etcd.url))
+                assert "an empty etcd" in tool(group[1], "--export", etcd.url, status=2)
+                assert contents(Rpc(etcd.url)) == before
+        wanted = contents(close(group[1]))
+        with etcd_of() as etcd:
+            for words in "user add root:other", "auth enable":
+                output(etcdctl_line(etcd.url, *words.split()))
+            assert "--to-user root" in tool(group[1], "--export", etcd.url, *ROOT, status=2)
+            tool(group[1], "--export", etcd.url, *ROOT, *TO_ROOT, input="secret\nother\n")
+            assert contents(login(etcd, "root", "other")) == wanted
+
+
+def export_with_certificates_needs_a_password_for_etcd():
+    with Group(1, start=False) as group:
+        home = group.dir.name
+        certify(home, "ca")
+        certify(home, "root", "ca")
+        ca, cert, key = (f"{home}/{name}" for name in ("ca.pem", "root.pem", "root.key"))
+        tls = f"--ca={ca}", f"--cert={cert}", f"--key={key}"
+        ours, theirs = (f"https://127.0.0.1:{next(ports)}" for _ in range(2))
+        group[1].start("--listen", ours, *tls)
+        wanted, port = contents(close(group[1])), next(ports)
+        with Etcd(port, f"--listen-client-urls=http://127.0.0.1:{port},{theirs}",
+                  f"--trusted-ca-file={ca}", f"--cert-file={cert}", f"--key-file={key}") as etcd:
+            line = "--export", theirs, "--endpoint", ours, *tls, *("--to" + w[1:] for w in tls)
+            assert "--to-user root" in tool(group[1], *line, status=2)
+            assert "is empty" in tool(group[1], *line, *TO_ROOT, input="\r\n", status=1)
+            tool(group[1], *line, *TO_ROOT, input="chosen\n")
+            assert contents(login(etcd, "root", "chosen")) == wanted
+
+
+def failed_export_leaves_etcd_closed():
+    with Group(1) as group, etcd_of(None, "--max-request-bytes=9000") as etcd:
+        close(group[1]).call("Put", key=b"big", value=bytes(10_000))
+        said = tool(group[1], "--export", etcd.url, *ROOT, status=2)
+        assert 'key "big"' in said and "not complete" in said, said
+        refuses(*CLOSED, Rpc(etcd.url).call, "Range", **ALL)
+
+
+@contextlib.contextmanager
+def before_first_key(etcd, action):
+    """Give a URL that leads to etcd. Run the action just before the value "marked" gets there."""
+    def relay():
+        sent = b""
+        with listener.accept()[0] as near, contextlib.suppress(ConnectionError), \
+                socket.create_connection(etcd.url[len("http://"):].split(":")) as far:
+            for end in near, far:
+                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            while data := (ready := select.select([near, far], [], [])[0][0]).recv(65536):
+                if ready is near and b"marked" not in sent and b"marked" in (sent := sent + data):
+                    action()
+                (far if ready is near else near).sendall(data)
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        threading.Thread(target=relay, daemon=True).start()
+        yield f"http://127.0.0.1:{listener.getsockname()[1]}"
+
+
+def export_finds_each_difference_but_lets_leases_end():
+    for sides, method, fields, text in (
+            ("store", "Put", {"key": b"a"}, 'key "a" differs'),
+            ("store", "Put", {"key": b"b"}, 'key "b" differs'),
+            ("store", "Put", {"key": b"c", "lease": 7}, 'key "c" differs'),
+            ("etcd", "Put", {"key": b"c"}, 'key "c" differs'),
+            ("etcd", "LeaseRevoke", {"ID": 7}, 'lease "7" differs'),
+            ("store", "RoleAdd", {"name": "new"}, '"new" differs'),
+            ("etcd", "UserGrantRole", {"user": "bob", "role": "root"}, '"bob" differs'),
+            ("etcd", "RoleGrantPermission", {"name": "app", "perm": {"key": b"a"}},
+             '"app" differs'),
+            ("store", "LeaseRevoke", {"ID": 7}, "1 more keys have ended"),
+            ("store etcd", "LeaseRevoke", {"ID": 7}, "1 more keys have ended")):
+        with etcd_of() as etcd, Group(1) as group:
+            store = group[1]
+            clients = {"store": store, "etcd": Rpc(etcd.url)}
+            store.call("LeaseGrant", ID=7, TTL=600)
+            store.call("Put", key=b"a", value=b"marked")
+            store.call("Put", key=b"b", lease=7)
+            store.call("RoleAdd", name="app")
+            store.call("UserAdd", name="bob", options={"no_password": True})
+            with before_first_key(etcd, lambda: [clients[side].call(method, **fields)
+                                                 for side in sides.split()]) as url:
+                said = tool(store, "--export", url, status=2 * ("differs" in text))
+                assert text in said, said
+
+
+def way_back_of_the_manual_keeps_the_revision_from_falling():
+    page = (pathlib.Path(__file__).parents[2] / "Documentation/admin/etcd.rst").read_text()
+    saves, bumps, exports = re.findall(r"^    \w# (.*)", page.split("Back to etcd\n==")[1],
+                                       re.M)[:3]
+    with Group(1) as group, Group(1) as again, tempfile.TemporaryDirectory() as home, \
+            contextlib.chdir(home):
+        with etcd_of() as etcd:
+            output(etcdctl_line(etcd.url, *saves.split()[1:]))
+        group[1].tool("--import", saves.split()[-1])
+        seen = put(close(group[1]))
+        output([ETCDUTL, *bumps.replace(" N ", f" {seen + 10**6} ").split()[1:]])
+        with etcd_of(None, "--data-dir", bumps.split()[-1]) as etcd:
+            said = tool(group[1], *re.sub(r"http\S+", etcd.url, exports).split()[1:], *ROOT[2:])
+            assert "warning" not in said, said
+            root = login(etcd)
+            revision = root.call("Range", key=b"route")["kvs"][0]["mod_revision"]
+            old, new = (root.watch(key=b"route", start_revision=n + 1) for n in (seen, revision))
+            assert old.next()["created"] and old.next()["compact_revision"] > seen
+            assert put(root) == events(new, 1)[0]["kv"]["mod_revision"] > revision > seen
+            again[1].tool("--import", save(etcd, again, "--user=root:secret"))
+            assert contents(login(again[1]), "mod_revision") == contents(root, "mod_revision")
+
+
+ktap.run([e14_each_file_brings_its_settings_and_short_revisions, e14_long_revisions_stay_long,
+          file_of_etcd_is_imported_whole, bad_file_of_etcd_changes_nothing,
+          export_copies_all_and_closes_etcd, export_needs_an_empty_etcd,
+          export_with_certificates_needs_a_password_for_etcd, failed_export_leaves_etcd_closed,
+          export_finds_each_difference_but_lets_leases_end,
+          way_back_of_the_manual_keeps_the_revision_from_falling])

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef KV_BOLT_H
+#define KV_BOLT_H
+
+#include "util/base.h"
+
+struct bolt {
+	struct bytes file;
+	size_t page_size;
+	uint64_t root;		/* the page with the buckets */
+};
+
+/* These functions, and the callback, return NULL or the reason why the file is refused. */
+typedef const char *(*bolt_cb)(struct bytes key, struct bytes value, void *data);
+
+const char *bolt_open(struct bolt *b, struct bytes file);
+/* Calls @each for the records of a bucket, in the order of their keys. */
+const char *bolt_walk(const struct bolt *b, const char *bucket, bolt_cb each, void *data);
+
+bool bolt_has_magic(struct bytes file);
+
+#endif /* KV_BOLT_H */

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef KV_ETCD_FILE_H
+#define KV_ETCD_FILE_H
+
+#include "store/store.h"
+
+struct etcd_key {
+	struct node node;
+	struct bytes name;
+	struct bytes encoded;	/* its last KeyValue */
+};
+
+/* The contents of a file from etcd. The keys point into the file's bytes. */
+struct etcd_file {
+	int64_t revision;
+	struct tree keys;
+	struct buffer leases;		/* each a Kv__Grant */
+	struct buffer roles, users;	/* each a Kv__Account */
+	bool logins;
+	struct arena arena;
+};
+
+/* Checks all of @bytes. Returns NULL, or why they are refused. Free @f in both cases. */
+const char *etcd_file_read(struct etcd_file *f, struct bytes bytes);
+void etcd_file_free(struct etcd_file *f);
+
+#endif /* KV_ETCD_FILE_H */
