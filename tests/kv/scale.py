@@ -8,7 +8,8 @@ import tempfile
 import time
 
 import ktap
-from crowd import PREFIX
+import room
+from crowd import PREFIX, heap
 from large import MIB, Start, Writers, fill, lose_store, read_back
 from rpc import Rpc
 from servers import Etcd, Group, cpu_ms, etcdctl_line, ports, refuses
@@ -115,5 +116,23 @@ def full_store_is_read_back_after_a_restart():
         assert "too large" in refuses(8, None, server.call, "Range", **PREFIX).text
 
 
+def scattered_compaction_takes_little_disk_and_heap():
+    group = Group(1, log_size="128M")
+    group.line.remove("unprivileged")
+    with group:
+        server = group[1]
+        server.tool("--set", "quota=2G")
+        room.scatter(server, 356_000)
+        room.flush(server)
+        size, heaps = room.size(server), [heap(server)]
+        room.compact(server)
+        ktap.wait_for(lambda: heaps.append(heap(server)) or
+                      not server.metric("paxos_kv_compacting"), LONG)
+        on_disk, in_heap = room.size(server) - size, max(heaps) - heaps[0]
+        ktap.note(f"a file of {size // MIB} MiB grows by {on_disk / MIB:.0f} MiB, and the heap by "
+                  f"{in_heap / MIB:.0f} MiB")
+        assert on_disk <= 32 * MIB and in_heap <= 64 * MIB
+
+
 ktap.run([rebuild_under_writes_grows_linearly, rebuild_is_timed_beside_etcd,
-          full_store_is_read_back_after_a_restart])
+          full_store_is_read_back_after_a_restart, scattered_compaction_takes_little_disk_and_heap])

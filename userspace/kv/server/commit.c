@@ -15,6 +15,7 @@
 #define LOOK_FIRST	(SECOND / 500)
 #define LOOK_LAST	(SECOND / 25)
 #define JOURNAL_TIME	(3 * SECOND)	/* for which commit_now() waits */
+#define PURGE_TIME	(20 * SECOND)	/* for which a compaction may delay a stop */
 
 static enum { IDLE, WAITING, WRITING } stage;
 static struct position sealed;
@@ -70,6 +71,7 @@ void commit_end(void)
 		pthread_join(thread, NULL);
 		histogram_add(&server.counts.commits, write_time);
 		files_settle(sealed);
+		server.counts.purges += !disk_is_purging(server.store->disk);
 		paxosnl_log_durable(server.log, sealed.instance);
 	}
 	if (stage != IDLE)
@@ -95,9 +97,22 @@ static bool file_lacks(struct position at)
 	return at.instance > file.instance || (at.instance && at.lineage && !file.lineage);
 }
 
+static bool file_needs_work(void)
+{
+	return files_are_packing() || (server.serving && store_can_purge(server.store));
+}
+
+bool commit_is_urgent(void)
+{
+	const struct store *s = server.store;
+
+	return stage == IDLE && server.serving &&
+	       (files_are_packing() || (disk_is_purging(s->disk) && store_can_purge(s)));
+}
+
 bool commit_begin(struct position at)
 {
-	if (stage != IDLE || !(file_lacks(at) || (at.instance && files_are_packing())))
+	if (stage != IDLE || !(file_lacks(at) || (at.instance && file_needs_work())))
 		return false;
 	if (!timer.ready) {
 		timer.fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
@@ -121,4 +136,23 @@ void commit_now(struct position at)
 	while (stage == WAITING && try_writing() && stage == WAITING && clock_now() < end)
 		usleep((useconds_t)look);
 	commit_end();
+}
+
+/* These commits need no journal, because the position stays. */
+void commit_purge(struct position at)
+{
+	const struct position file = files_position();
+	const uint64_t end = clock_now() + PURGE_TIME;
+	struct store *s = server.store;
+
+	if (!s || !file.instance)
+		return;
+	holds_drop(s);
+	while (at.instance == file.instance && store_can_purge(s) && clock_now() < end) {
+		store_seal(s, file);
+		disk_write(s->disk);
+		disk_settle(s->disk);
+	}
+	if (disk_is_marked(s->disk))
+		say("the next start finishes a compaction; until then, releases before 0.5 refuse the store");
 }

@@ -7,7 +7,8 @@
 struct waiter {
 	LIST_ENTRY(waiter) link;
 	struct call *call;
-	uint64_t round;
+	uint64_t purges;	/* &server_counts.purges at its arrival */
+	uint64_t round;		/* 0 = it waits for a compaction */
 };
 
 static LIST_HEAD(, waiter) waiters;
@@ -18,9 +19,16 @@ void defragment_serve(struct call *call, const void *request)
 
 	(void)request;
 	w->call = call;
-	w->round = files_want_pack();
+	w->purges = server.counts.purges;
 	call_hold(call);
 	LIST_INSERT_HEAD(&waiters, w, link);
+}
+
+/* The copy must lack what was dead at the call. A pass that had begun by then may miss some. */
+static bool is_purged(const struct waiter *w)
+{
+	return server.counts.purges >= w->purges + 2 ||
+	       (!compaction_is_due(server.store) && !disk_has_discarded(server.store->disk));
 }
 
 void defragment_step(void)
@@ -30,7 +38,9 @@ void defragment_step(void)
 
 	for (w = LIST_FIRST(&waiters); w; w = later) {
 		later = LIST_NEXT(w, link);
-		if (!w->call->ended && !files_have_packed(w->round, &failure))
+		if (!w->round && is_purged(w))
+			w->round = files_want_pack();
+		if (!w->call->ended && (!w->round || !files_have_packed(w->round, &failure)))
 			continue;
 		if (!w->call->ended && failure)
 			call_end(w->call, CODE_EXHAUSTED,

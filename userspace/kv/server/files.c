@@ -145,7 +145,8 @@ static void *read_file(void *reading)
 {
 	struct reading *r = reading;
 
-	r->store = store_open(disk_open(paths[STORE], &r->at));
+	r->store = store_open(server.store ? disk_reopen(server.store->disk, &r->at) :
+					     disk_open(paths[STORE], &r->at));
 	return NULL;
 }
 

@@ -222,6 +222,12 @@ void group_close(void)
 	detach();
 }
 
+void group_close_store(void)
+{
+	commit_purge(position);
+	files_close();
+}
+
 /* A recovery may have lost only entries that the file lacks, so the file gets a try of its own. */
 static void drop_stale_store(void)
 {
@@ -315,7 +321,7 @@ void group_step(void)
 
 	if (!server.log || server.loading)
 		return;
-	if (files_are_packing() && server.serving && !compaction_is_due(server.store))
+	if (commit_is_urgent() && !compaction_is_due(server.store))
 		commit();
 	if (server.has_work) {
 		server.has_work = false;
@@ -375,6 +381,7 @@ void group_tick(void)
 		group_complain(paxosnl_log_stalled(server.log));
 	report_alarm();
 	paxosnl_log_set_size(server.log, (uint64_t)store_used(server.store), files_directory());
+	room_tick();
 	report_health(group_trouble(), false);
 	if (server.caught_up)
 		retire_removed();

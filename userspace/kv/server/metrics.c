@@ -166,6 +166,13 @@ static void add_store(struct buffer *b, const struct store *s)
 	      "Size that counts against the quota.");
 	gauge(b, "etcd_server_quota_backend_bytes", s->state.quota, "The quota.");
 	gauge(b, "paxos_kv_file_bytes", (int64_t)disk_size(s->disk), "Size of the store's file.");
+	gauge(b, "paxos_kv_room_bytes", (int64_t)disk_room(s->disk),
+	      "Free pages of the store's file, and what the file can grow by.");
+	gauge(b, "paxos_kv_wanted_room_bytes", (int64_t)room_wanted(),
+	      "The server warns if it has less room.");
+	gauge(b, "paxos_kv_compacting",
+	      compaction_is_due(s) || disk_has_discarded(s->disk) || disk_is_marked(s->disk),
+	      "1 while the store's file may have compacted records.");
 	gauge(b, "paxos_kv_leases", (int64_t)s->leases.count, "Leases.");
 	gauge(b, "paxos_kv_alarms", (int64_t)s->n_alarms, "Active alarms.");
 }

@@ -6,7 +6,7 @@
 
 #define WAIT	"wait, and mend any other fault; the server's log has the details"
 
-enum state { WORKS, IMPORTING, NOT_READY, LEADERLESS, CORRUPT, FULL };
+enum state { WORKS, IMPORTING, NOT_READY, LEADERLESS, CORRUPT, FULL, SHORT_OF_ROOM };
 
 static const struct {
 	enum paxosnl_health level;
@@ -23,6 +23,9 @@ static const struct {
 	},
 	[FULL] = { PAXOSNL_HEALTH_ALARM, "has the alarm NOSPACE, and takes no Puts",
 		"run \"paxos-kv --set quota=SIZE\", or delete keys and compact; then run \"etcdctl alarm disarm\""
+	},
+	[SHORT_OF_ROOM] = { PAXOSNL_HEALTH_WARNING, "is short of disk space for its store: ",
+		"free or enlarge the disk of store.mdb, or run \"etcdctl compact\"; if you delete keys, do so in parts and compact after each"
 	},
 };
 
@@ -44,7 +47,9 @@ static enum state state_of(const char *trouble)
 		return LEADERLESS;
 	if (has_alarm(KV__ALARM__TYPE__CORRUPT))
 		return CORRUPT;
-	return has_alarm(KV__ALARM__TYPE__NOSPACE) ? FULL : WORKS;
+	if (has_alarm(KV__ALARM__TYPE__NOSPACE))
+		return FULL;
+	return room_shortage() ? SHORT_OF_ROOM : WORKS;
 }
 
 void report_health(const char *trouble, bool only_news)
@@ -57,7 +62,7 @@ void report_health(const char *trouble, bool only_news)
 		return;
 	reported = state;
 	snprintf(text, sizeof(text), "paxos-kv %s%s", reports[state].text,
-		 state == NOT_READY ? trouble : "");
+		 state == NOT_READY ? trouble : state == SHORT_OF_ROOM ? room_shortage() : "");
 	if (paxosnl_log_report(server.log, reports[state].level, text, reports[state].remedy))
 		group_complain(paxosnl_log_error(server.log));
 }

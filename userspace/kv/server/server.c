@@ -128,5 +128,5 @@ void server_stop(void)
 	locks_close();
 	defragment_step();
 	reads_close();
-	files_close();
+	group_close_store();
 }

@@ -38,6 +38,7 @@ struct server_counts {
 	uint64_t failed_commands;
 	uint64_t received;	/* bytes */
 	struct histogram commits;
+	uint64_t purges;	/* commits that have ended a pass over the dead records */
 };
 
 struct server {
@@ -73,6 +74,8 @@ void server_stop(void);
 void group_step(void);
 void group_tick(void);
 void group_close(void);
+/* Follows group_close(), when no call is left. */
+void group_close_store(void);
 bool group_has_leader(void);
 /* Says why the server does not serve, or returns NULL. */
 const char *group_trouble(void);
@@ -82,13 +85,24 @@ bool has_alarm(Kv__Alarm__Type type);
 /* @trouble is that of group_trouble(); @only_news ignores a change of its text */
 void report_health(const char *trouble, bool only_news);
 
+/* room.c */
+/* The least disk_room() at which the server does not warn. */
+uint64_t room_wanted(void);
+/* Returns NULL if the room sufficed at the last tick. */
+const char *room_shortage(void);
+void room_tick(void);
+
 /* commit.c: @at is the position of the store in memory */
-/* Returns false during another commit, or if the file is at @at. */
+/* Returns false during another commit, or if the file is at @at and needs no other work. */
 bool commit_begin(struct position at);
 /* Waits for a commit that is being written, and drops one that waits for the journal. */
 void commit_end(void);
 /* Commits and waits for that, unless the journal is late. */
 void commit_now(struct position at);
+/* Work that takes several commits waits for the next one. */
+bool commit_is_urgent(void);
+/* Deletes the dead records before the file is closed, so that earlier releases can read it. */
+void commit_purge(struct position at);
 
 /* files.c */
 void files_open(void);

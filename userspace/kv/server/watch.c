@@ -309,6 +309,7 @@ static struct watch *watch_new(const Kv__WatchCreate *r)
 		w->wants.no_put |= r->filters[i] == KV__WATCH_CREATE__FILTER__NOPUT;
 		w->wants.no_delete |= r->filters[i] == KV__WATCH_CREATE__FILTER__NODELETE;
 	}
+	w->hold = (struct hold){ .key = w->wants.key, .end = w->wants.end };
 	w->id = r->watch_id;
 	w->start = r->start_revision;
 	w->next = w->start;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Compaction. In store_apply(), it only moves the mark and the quota's count, which makes records
- * dead. Two sweeps follow in steps, at the pace of each host. The first deletes the dead records
- * from the file. The second drops them from the memory, as far as the holds allow.
+ * dead. Two sweeps follow in steps, at the pace of each host. The first discards the dead records
+ * that no hold needs. The second follows the oldest hold: it discards the rest, and drops all from
+ * the index. The commits then delete the discarded records from the file, see dead.h.
  */
 #include "store.h"
 
@@ -41,10 +42,9 @@ static int64_t cost_dead(const struct store *s, const struct change *c, int64_t 
 	return c->version.revision == revision && !c->ends_new_value ? ended : 0;
 }
 
-/* E16: a reader may hold back as many old values as a deletion of all keys can make. */
-static void bound_holds(struct store *s)
+void compaction_bound_holds(struct store *s, int64_t bytes)
 {
-	const int64_t least = ended_until(s, s->state.compacted) - MAX(s->state.quota, HELD_MIN);
+	const int64_t least = ended_until(s, s->state.compacted) - MAX(bytes, HELD_MIN);
 	struct hold *h;
 
 	while ((h = hold_oldest(s)) && ended_until(s, h->revision) < least)
@@ -58,7 +58,8 @@ void history_compact(struct store *s, int64_t revision)
 	for (c = changes_from(s, s->state.compacted); c < end; c++)
 		s->bytes -= cost_dead(s, c, revision) - cost_dead(s, c, s->state.compacted);
 	s->state.compacted = revision;
-	bound_holds(s);
+	/* E16: a reader may hold back as many old values as a deletion of all keys can make. */
+	compaction_bound_holds(s, s->state.quota);
 }
 
 /* Find the lowest revision at which a compaction frees @bytes. */
@@ -95,33 +96,35 @@ static int64_t unheld(const struct store *s, int64_t revision)
 	return h ? MIN(h->revision, revision) : revision;
 }
 
+/* A value that no commit has need never be written. A deletion must outlast the earlier values. */
+static void discard_oldest(struct store *s, struct key *k)
+{
+	const struct version *v = &k->versions[k->gone++];
+
+	if (v->revision > s->sealed && !v->deleted)
+		disk_delete(s->disk, version_label(v));
+	else
+		disk_discard(s->disk, version_place(v));
+}
+
 static bool sweep_file(struct store *s, const struct change *c, uint32_t *steps)
 {
 	struct key *k = c->key;
-	const uint32_t dead = versions_dead(k, s->in_file.goal);
-	const uint32_t unwanted = versions_dead(k, unheld(s, s->in_file.goal));
+	const uint32_t unwanted = versions_dead(k, holds_need(s, k, s->in_file.goal));
 
-	for (; k->gone < dead && *steps; k->gone++) {
-		const struct version *v = &k->versions[k->gone];
-
-		--*steps;
-		if (k->gone >= unwanted) {
-			kept_add(s, v);
-			*steps -= MIN(*steps, (uint32_t)v->size / 256);
-		}
-		disk_delete(s->disk, version_label(v));
-	}
-	return k->gone >= dead;
+	for (; k->gone < unwanted && *steps; --*steps)
+		discard_oldest(s, k);
+	return k->gone >= unwanted;
 }
 
 static bool sweep_index(struct store *s, const struct change *c, uint32_t *steps)
 {
 	struct key *k = c->key;
-	const uint32_t dead = versions_dead(k, s->in_index.goal);
-	uint32_t n;
+	const uint32_t dead = versions_dead(k, s->in_index.goal), n = MIN(dead, *steps);
 
-	for (n = 0; n < dead && *steps; n++, --*steps)
-		kept_remove(s, &k->versions[n]);
+	*steps -= n;
+	while (k->gone < n)
+		discard_oldest(s, k);
 	if (n)
 		key_forget(k, n);
 	if (n < dead)
@@ -149,6 +152,28 @@ static void sweep_step(struct store *s, struct sweep *sweep, int64_t goal, sweep
 	sweep->done = sweep->goal;
 }
 
+void compaction_list_held(const struct store *s, struct buffer *places)
+{
+	const int64_t revision = s->state.compacted;
+	const struct change *c, *end = changes_from(s, revision + 1);
+
+	for (c = changes_from(s, s->in_index.done); c < end; c++) {
+		const struct key *k = c->key;
+		const struct version *last = &k->versions[versions_until(k, revision) - 1];
+		const uint32_t dead = versions_dead(k, revision);
+		uint32_t i;
+
+		/* Each key is listed once, at its last change. */
+		if (place_compare(version_place(last), version_place(&c->version)))
+			continue;
+		for (i = k->gone; i < dead; i++) {
+			const struct place at = version_place(&k->versions[i]);
+
+			buffer_add(places, &at, sizeof(at));
+		}
+	}
+}
+
 bool compaction_is_due(const struct store *s)
 {
 	return s->in_file.done < s->state.compacted ||
@@ -166,5 +191,6 @@ void compaction_step(struct store *s)
 	sweep_step(s, &s->in_index, unheld(s, s->in_file.done), sweep_index);
 	first = (const uint8_t *)changes_from(s, s->in_index.done);
 	buffer_consume(&s->changes, (size_t)(first - s->changes.data));
+	buffer_shrink(&s->changes);
 	buffer_reserve(&s->changes, 0);
 }

@@ -74,6 +74,9 @@ void cursor_open(struct cursor *c, struct store *s, const Kv__Range *r)
 		.range = r, .revision = r->revision > 0 ? r->revision : s->state.revision,
 		.cluster = s->state.cluster, .imported = s->state.imported, .tally = TALLIES,
 	};
+	c->hold.key = bytes_of(r->key);
+	if (!span_is_open(span_from(c, &c->next)))
+		c->hold.end = bytes_of(r->range_end);
 	hold_set(&c->hold, s, c->revision);
 	buffer_set(&c->next, bytes_of(r->key));
 	if (r->limit > 0)

@@ -8,6 +8,7 @@
 #include <lmdb.h>
 #include <signal.h>
 #include <sodium.h>
+#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
@@ -16,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "dead.h"
 #include "layers.h"
 #include "pack.h"
 
@@ -27,12 +29,17 @@
 #define POSITION_SIZE	28
 #define LINEAGE_SIZE	16
 #define LOAD_STEP	(8 * MIB)	/* LMDB keeps the memory of its largest transaction */
+#define PURGE_STEP	(4 * MIB)	/* of pages from which a commit deletes dead records */
+#define PURGE_MIN	(32 * KIB)
+/* In the version of a file. Releases before 0.5 would count dead records, and refuse this bit. */
+#define MARK_DEAD	0x80000000U
 #define RECORD_MAX	(4 * MIB)
 #define FILE_BUFFER	(256 * KIB)
 #define CHECK_SECONDS	600	/* of CPU time; a damaged file can make LMDB loop */
+#define CHECK_NAME	"paxos-kv: check"	/* argv[0] of the child that checks a file */
 
-/* How the check of a file ends. A crash counts as CHECK_DAMAGED. */
-enum { CHECK_SOUND, CHECK_FAILED = EXIT_FAILED, CHECK_DAMAGED = 10 };
+/* How the check of a file ends. A crash counts as CHECK_DAMAGED; other statuses tell nothing. */
+enum { CHECK_SOUND, CHECK_DAMAGED = 10 };
 
 enum purpose { TO_WRITE, TO_READ, TO_CHECK };
 
@@ -46,6 +53,9 @@ struct disk {
 	struct layers sealed;	/* the oldest of @edits, which lead to @sealed_at */
 	struct position sealed_at;
 	uint32_t sealed_version;
+	struct dead dead;
+	bool leaves_dead;	/* the sealed commit does not delete all dead records */
+	bool is_marked;		/* the same for the last settled one */
 	uint64_t total;		/* sum of the checksums in the file */
 	bool checking;		/* this is the child of disk_is_sound() */
 };
@@ -54,6 +64,7 @@ struct frozen {
 	struct disk *disk;
 	MDB_txn *txn;
 	struct layers edits;
+	struct buffer dead;	/* places, which a walk consumes */
 };
 
 /* A write transaction, which stays in the thread that has begun it. */
@@ -100,6 +111,9 @@ static void must(const struct disk *d, int rc)
 	if ((rc < 0 && rc != MDB_MAP_FULL && rc != MDB_TXN_FULL) ||
 	    (d->checking && (rc == EINVAL || rc == EIO)))
 		give_up(d, mdb_strerror(rc));
+	if (rc == MDB_MAP_FULL)
+		die(EXIT_FAILED, "cannot use %s: a program of %zu bits maps at most %zu MiB",
+		    d->path, 8 * sizeof(size_t), (size_t)(MAP_SIZE / MIB));
 	/* LMDB reports a short write as EIO. */
 	die(EXIT_FAILED, "cannot use %s: %s%s", d->path, mdb_strerror(rc),
 	    rc == EIO ? "; is the disk full?" : "");
@@ -184,7 +198,37 @@ void disk_delete(struct disk *d, struct label label)
 	layers_put(&d->edits, &label, NULL);
 }
 
-static bool walk(const struct frozen *f, struct label at, disk_cb cb, void *data)
+void disk_discard(struct disk *d, struct place at)
+{
+	buffer_add(&d->dead.queue, &at, sizeof(at));
+}
+
+void disk_delete_discarded(struct disk *d)
+{
+	size_t i;
+
+	for (i = 0; i < places_count(&d->dead.queue); i++)
+		disk_delete(d, place_label(places_of(&d->dead.queue)[i]));
+	buffer_free(&d->dead.queue);
+	d->dead.taken = 0;
+}
+
+bool disk_has_discarded(const struct disk *d)
+{
+	return d->dead.queue.length;
+}
+
+bool disk_is_purging(const struct disk *d)
+{
+	return d->dead.taken;
+}
+
+bool disk_is_marked(const struct disk *d)
+{
+	return d->is_marked;
+}
+
+static bool walk(struct frozen *f, struct label at, disk_cb cb, void *data)
 {
 	const struct edit *e = layers_find(&f->edits, &at) ? : layers_above(&f->edits, &at);
 	const struct disk *d = f->disk;
@@ -192,15 +236,17 @@ static bool walk(const struct frozen *f, struct label at, disk_cb cb, void *data
 	MDB_cursor *cursor;
 	MDB_val value;
 
+	places_sort(&f->dead);
 	must(d, mdb_cursor_open(f->txn, d->dbi, &cursor));
 	in_file = move(d, cursor, MDB_SET_RANGE, &at, &value);
 	while (more && (in_file || e)) {
 		const int order = !e ? -1 : !in_file ? 1 : label_compare(&at, &e->label);
+		const bool is_dead = places_reach(&f->dead, order < 0 ? &at : &e->label);
 
 		if (order < 0) {
-			more = cb(&at, verified(d, &at, &value), data);
+			more = is_dead || cb(&at, verified(d, &at, &value), data);
 		} else {
-			more = !e->record.data || cb(&e->label, e->record, data);
+			more = is_dead || !e->record.data || cb(&e->label, e->record, data);
 			e = layers_next(&f->edits, e);
 		}
 		if (order <= 0)
@@ -212,7 +258,13 @@ static bool walk(const struct frozen *f, struct label at, disk_cb cb, void *data
 
 bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data)
 {
-	return walk(&(struct frozen){ d, d->txn, d->edits }, from, cb, data);
+	struct frozen f = { d, d->txn, d->edits };
+	bool complete;
+
+	buffer_set(&f.dead, buffer_bytes(&d->dead.queue));
+	complete = walk(&f, from, cb, data);
+	buffer_free(&f.dead);
+	return complete;
 }
 
 /* Release 0.3 leaves the lineage as it is, so that counts only for the instance that it names. */
@@ -225,8 +277,9 @@ static struct position read_position(struct disk *d)
 	if (!seek(d, d->cursor, position_label, &value))
 		return at;
 	b = verified(d, &position_label, &value);
-	if (b.length != POSITION_SIZE || number_get(b.data, 4) > FILE_VERSION)
+	if (b.length != POSITION_SIZE || (number_get(b.data, 4) & ~MARK_DEAD) > FILE_VERSION)
 		die(EXIT_FAILED, "%s is of a later release: upgrade paxos-kv", d->path);
+	d->is_marked = number_get(b.data, 4) & MARK_DEAD;
 	at.instance = number_get(b.data + 4, 8);
 	at.hash = number_get(b.data + 12, 8);
 	d->total = number_get(b.data + 20, 8);
@@ -271,8 +324,21 @@ struct disk *disk_open_to_read(const char *path)
 	return open_as(path, TO_READ, &at);
 }
 
+/* LMDB forbids a process to open a file twice. */
+struct disk *disk_reopen(const struct disk *d, struct position *at)
+{
+	struct disk *again = allocate(sizeof(*again));
+
+	*again = (struct disk){ .path = d->path, .env = d->env, .dbi = d->dbi };
+	env_get(again->env);
+	begin_reading(again);
+	*at = read_position(again);
+	return again;
+}
+
 void disk_close(struct disk *d)
 {
+	dead_free(&d->dead);
 	layers_drop(&d->sealed, d->sealed.count);
 	layers_drop(&d->edits, d->edits.count);
 	mdb_cursor_close(d->cursor);
@@ -330,7 +396,7 @@ static void write_position(struct writing *w, struct position at)
 {
 	uint8_t record[POSITION_SIZE];
 
-	number_put(record, w->disk->sealed_version, 4);
+	number_put(record, w->disk->sealed_version | (w->disk->leaves_dead ? MARK_DEAD : 0), 4);
 	number_put(record + 4, at.instance, 8);
 	number_put(record + 12, at.hash, 8);
 	number_put(record + 20, w->disk->total, 8);
@@ -340,28 +406,77 @@ static void write_position(struct writing *w, struct position at)
 	write_record(w, lineage_label, (struct bytes){ record, LINEAGE_SIZE }, 0);
 }
 
-void disk_seal(struct disk *d, struct position at, uint32_t version)
+void disk_seal(struct disk *d, struct position at, uint32_t version, bool holds_dead)
 {
 	layers_drop(&d->sealed, d->sealed.count);
 	d->sealed = layers_share(&d->edits);
 	d->sealed_at = at;
 	d->sealed_version = version;
+	dead_seal(&d->dead);
+	d->leaves_dead = holds_dead || d->dead.taken < d->dead.queue.length;
+}
+
+/*
+ * LMDB copies each page from which a commit deletes, and maybe its neighbour, and can reuse the
+ * originals only two commits later. A step grows with the edits, so that writers cannot outrun it.
+ */
+static uint64_t purge_budget(const struct writing *w)
+{
+	const struct disk *d = w->disk;
+	const uint64_t step = (disk_is_frozen(d) ? 0 : PURGE_STEP) + 2 * layers_size(&d->sealed);
+	const uint64_t room = env_room(w->txn, d->dbi);
+
+	return MAX(MIN(step, room / 8), PURGE_MIN);
+}
+
+/* Must precede the first change, while the address of each label shows its page in the map. */
+static size_t count_purgeable(const struct writing *w, const struct place *dead, size_t count)
+{
+	const uint64_t budget = purge_budget(w);
+	const size_t page = (size_t)getpagesize();
+	uintptr_t last = 0;
+	uint64_t cost = 0;
+	size_t n;
+
+	if (count <= budget / page)
+		return count;
+	for (n = 0; n < count && cost < budget; n++) {
+		struct label at = place_label(dead[n]);
+		MDB_val key = { at.length, at.bytes }, value;
+
+		if (!found(w->disk, mdb_cursor_get(w->cursor, &key, &value, MDB_SET_KEY)))
+			continue;
+		/* The pages of a long value are not copied, but are listed as free. */
+		cost += ((uintptr_t)key.mv_data / page == last ? 0 : page) + value.mv_size / 64;
+		last = (uintptr_t)key.mv_data / page;
+	}
+	return n;
 }
 
 void disk_write(struct disk *d)
 {
 	const struct edit *e = layers_above(&d->sealed, &position_label);
+	const struct place *dead = dead_sorted(&d->dead);
+	const size_t count = places_count(&d->dead.pass);
 	struct writing w = write_begin(d);
+	MDB_val value;
+	size_t i;
 
+	d->dead.step = count ? count_purgeable(&w, dead, count) : 0;
+	d->leaves_dead |= d->dead.step < count;
 	for (; e; e = layers_next(&d->sealed, e))
 		write_edit(&w, e->label, e->record);
+	/* These edits may have appended dead records. */
+	move(d, w.cursor, MDB_LAST, &w.last, &value);
+	for (i = 0; i < d->dead.step; i++)
+		write_edit(&w, place_label(dead[i]), (struct bytes){ NULL });
 	write_position(&w, d->sealed_at);
 	must(d, mdb_txn_commit(w.txn));
 }
 
 void disk_pack(struct disk *d, struct pack *p)
 {
-	pack_step(p, d->env, &d->sealed);
+	pack_step(p, d->env, &d->sealed, &d->dead);
 }
 
 void disk_swap(struct disk *d, struct pack *p)
@@ -380,6 +495,8 @@ void disk_settle(struct disk *d)
 	mdb_txn_reset(d->txn);
 	must(d, mdb_txn_renew(d->txn));
 	must(d, mdb_cursor_renew(d->txn, d->cursor));
+	dead_settle(&d->dead);
+	d->is_marked = d->leaves_dead;
 	layers_drop(&d->edits, d->sealed.count);
 	layers_drop(&d->sealed, d->sealed.count);
 }
@@ -395,6 +512,11 @@ size_t disk_size(const struct disk *d)
 	int fd;
 
 	return mdb_env_get_fd(d->env, &fd) || fstat(fd, &st) ? 0 : (size_t)st.st_size;
+}
+
+uint64_t disk_room(const struct disk *d)
+{
+	return env_room(d->txn, d->dbi);
 }
 
 struct check {
@@ -458,6 +580,7 @@ static __noreturn void check_file(const char *path)
 	struct position at;
 	size_t i;
 
+	prctl(PR_SET_NAME, CHECK_NAME);
 	prctl(PR_SET_DUMPABLE, 0);
 	for (i = 0; i < ARRAY_SIZE(crashes); i++)
 		signal(crashes[i], SIG_DFL);
@@ -474,20 +597,30 @@ static __noreturn void check_file(const char *path)
 	_exit(CHECK_SOUND);
 }
 
+/* Runs before main() in each program that links this file. glibc passes the arguments. */
+static __attribute__((constructor)) void check_if_child(int argc, char **argv)
+{
+	if (argc == 2 && !strcmp(argv[0], CHECK_NAME))
+		check_file(argv[1]);
+}
+
+/* The child runs the program anew: after a bare fork(), the locks of other threads stay taken. */
 bool disk_is_sound(const char *path)
 {
+	char *const words[] = { (char *)CHECK_NAME, (char *)path, NULL };
 	struct stat st;
 	pid_t child;
 	int status;
 
 	if (!stat(path, &st) && !st.st_size)
 		return false;
-	child = fork();
-	if (!child)
-		check_file(path);
-	if (child < 0 || TEMP_FAILURE_RETRY(waitpid(child, &status, 0)) < 0)
+	errno = posix_spawn(&child, "/proc/self/exe", NULL, NULL, words, environ);
+	if (errno)
+		die(EXIT_FAILED, "cannot run /proc/self/exe to check %s: %m", path);
+	if (TEMP_FAILURE_RETRY(waitpid(child, &status, 0)) < 0)
 		die(EXIT_FAILED, "cannot check %s: %m", path);
-	if (WIFEXITED(status) ? WEXITSTATUS(status) == CHECK_FAILED : WTERMSIG(status) == SIGKILL)
+	if (WIFEXITED(status) ? status && WEXITSTATUS(status) != CHECK_DAMAGED :
+				WTERMSIG(status) == SIGKILL)
 		die(EXIT_FAILED, "cannot check %s", path);
 	if (WIFSIGNALED(status))
 		say("%s is damaged: reading it ends with \"%s\"", path,
@@ -496,15 +629,22 @@ bool disk_is_sound(const char *path)
 }
 
 /* The transaction may have a commit that has not settled. Its edits then hide equal records. */
-struct frozen *disk_freeze(struct disk *d)
+struct frozen *disk_freeze(struct disk *d, struct buffer dead)
 {
 	struct frozen *f = allocate(sizeof(*f));
 
 	f->disk = d;
+	f->dead = dead;
+	buffer_add(&f->dead, d->dead.queue.data, d->dead.queue.length);
 	f->edits = layers_share(&d->edits);
 	must(d, mdb_txn_begin(d->env, NULL, MDB_RDONLY, &f->txn));
 	env_get(d->env);
 	return f;
+}
+
+bool disk_is_frozen(const struct disk *d)
+{
+	return env_is_shared(d->env);
 }
 
 /* @buffer must last until the file is closed. */
@@ -543,6 +683,7 @@ int disk_save(struct frozen *f, int fd)
 	if (file && fclose(file))
 		saved = false;
 	free(buffer);
+	buffer_free(&f->dead);
 	layers_drop(&f->edits, f->edits.count);
 	mdb_txn_abort(f->txn);
 	env_put(env);

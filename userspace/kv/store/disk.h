@@ -37,10 +37,16 @@ struct position {
 	uint64_t lineage;	/* 0 = not known */
 };
 
+/* The place of the change number @index of a revision, or of the next change after it. */
+struct place {
+	int64_t revision;
+	uint32_t index;
+};
+
 struct disk;
 struct frozen;
 
-/* Returns false to end the walk. Must not change the disk. */
+/* Returns false to end the walk. Must not put or delete. */
 typedef bool (*disk_cb)(const struct label *label, struct bytes record, void *data);
 
 struct label label_of(enum label_kind kind, uint64_t major, uint32_t minor);
@@ -51,17 +57,21 @@ uint32_t label_minor(const struct label *label);
 struct disk *disk_open(const char *path, struct position *at);
 /* Opens a file that no server writes, and changes nothing in its directory. */
 struct disk *disk_open_to_read(const char *path);
+/* Opens the last commit of @d once more. Only one of the two may commit from then on. */
+struct disk *disk_reopen(const struct disk *d, struct position *at);
 void disk_close(struct disk *d);
 /* Tells the new name of the file. */
 void disk_renamed(struct disk *d, const char *path);
 size_t disk_size(const struct disk *d);
+/* The bytes that further records may take: free pages, and what the file can grow by. */
+uint64_t disk_room(const struct disk *d);
 
 /*
  * Changes stay in memory until a commit, which has three steps. disk_seal() chooses all changes so
  * far. disk_write() flushes them; it may run in another thread, beside reads, changes and freezes.
- * disk_settle() frees their memory.
+ * disk_settle() frees their memory. @holds_dead says that some dead records are not discarded.
  */
-void disk_seal(struct disk *d, struct position at, uint32_t version);
+void disk_seal(struct disk *d, struct position at, uint32_t version, bool holds_dead);
 void disk_write(struct disk *d);
 void disk_settle(struct disk *d);
 /* The bytes that the changes take in memory. */
@@ -74,13 +84,38 @@ void disk_delete(struct disk *d, struct label label);
 /* Returns false if @cb has ended the walk. */
 bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
 
+/* Hides a dead change from walks and snapshots. Each commit deletes a bounded number of them. */
+void disk_discard(struct disk *d, struct place at);
+/* Deletes them all with the next commit, so that their labels can be used again. */
+void disk_delete_discarded(struct disk *d);
+bool disk_has_discarded(const struct disk *d);
+/* A pass over the discarded records has begun and not ended. */
+bool disk_is_purging(const struct disk *d);
+/* The last settled commit says that it may have dead records. */
+bool disk_is_marked(const struct disk *d);
+
 /* Reads all of a file, in a child process, because damage can crash LMDB. */
 bool disk_is_sound(const char *path);
 
-/* Fixes the present records. disk_save() writes them as a snapshot and frees @f, in any thread. */
-struct frozen *disk_freeze(struct disk *d);
+/*
+ * Fixes the present records, except for the changes at the places in @dead, which it takes.
+ * disk_save() writes them as a snapshot and frees @f, in any thread.
+ */
+struct frozen *disk_freeze(struct disk *d, struct buffer dead);
+/* Until then, LMDB reuses no page that a commit frees. */
+bool disk_is_frozen(const struct disk *d);
 int disk_save(struct frozen *f, int fd);
 /* Fills an empty disk from a snapshot. Returns a text if the snapshot is not valid. */
 const char *disk_load(struct disk *d, int fd);
+
+static inline int place_compare(struct place a, struct place b)
+{
+	return number_compare(a.revision, b.revision) ? : number_compare(a.index, b.index);
+}
+
+static inline struct label place_label(struct place at)
+{
+	return label_of(LABEL_CHANGE, (uint64_t)at.revision, at.index);
+}
 
 #endif /* KV_DISK_H */

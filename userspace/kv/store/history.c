@@ -24,9 +24,10 @@ void history_init(struct store *s)
 	s->bytes = 0;
 	s->live_bytes = 0;
 	s->live_keys = 0;
+	s->name_bytes = 0;
 	/* Pointers into the list are never NULL. */
 	buffer_reserve(&s->changes, 0);
-	kept_init(s);
+	holds_init(s);
 }
 
 void history_free(struct store *s)
@@ -47,7 +48,7 @@ void history_free(struct store *s)
 		t->revision = 0;
 	}
 	buffer_free(&s->changes);
-	kept_free(s);
+	holds_drop(s);
 }
 
 bool record_decode(struct bytes encoded, struct record *r)
@@ -153,6 +154,7 @@ static struct key *key_add(struct store *s, struct bytes name)
 	k->length = (uint32_t)name.length;
 	memcpy(k->name, name.data, name.length);
 	tree_insert(&s->keys, &name, &k->node);
+	s->name_bytes += name.length;
 	return k;
 }
 
@@ -176,6 +178,7 @@ void key_remove(struct store *s, struct key *k)
 	const struct bytes name = key_name(k);
 
 	tree_remove(&s->keys, &name);
+	s->name_bytes -= name.length;
 	free(k->versions);
 	free(k);
 }
@@ -218,14 +221,37 @@ static void index_change(struct store *s, struct key *k, const struct record *r,
 		LIST_INSERT_HEAD(&k->lease->keys, k, link);
 }
 
+/* Undoes index_change() for the only version of @k, which is a value and is not listed. */
+static void discard_restored(struct store *s, struct key *k)
+{
+	disk_discard(s->disk, version_place(k->versions));
+	s->bytes -= version_cost(k->versions);
+	s->live_bytes -= version_cost(k->versions);
+	s->live_keys--;
+	if (k->lease)
+		LIST_REMOVE(k, link);
+	key_remove(s, k);
+}
+
+/* E7: the index and the quota's count come out as if the file had no dead records. */
 bool history_restore(struct store *s, const struct label *label, struct bytes encoded)
 {
+	const int64_t compacted = s->state.compacted;
 	struct record r;
+	struct key *k;
 
 	if (!record_decode(encoded, &r) || (uint64_t)r.modified != label_major(label) ||
 	    r.modified < 1 || r.modified > MAX(s->state.revision, s->state.imported))
 		return false;
-	index_change(s, key_find(s, r.key) ? : key_add(s, r.key), &r, label_minor(label));
+	k = key_find(s, r.key);
+	if (k && k->versions->revision < compacted && r.modified <= compacted) {
+		discard_restored(s, k);
+		k = NULL;
+	}
+	if (!r.version && r.modified < compacted)
+		disk_discard(s->disk, (struct place){ r.modified, label_minor(label) });
+	else
+		index_change(s, k ? : key_add(s, r.key), &r, label_minor(label));
 	return true;
 }
 
@@ -295,6 +321,7 @@ void history_erase(struct store *s)
 	for (k = key_of(s->keys.first); k; k = key_of(k->node.next))
 		for (i = k->gone; i < k->count; i++)
 			disk_delete(s->disk, version_label(&k->versions[i]));
+	disk_delete_discarded(s->disk);
 	history_free(s);
 	history_init(s);
 }

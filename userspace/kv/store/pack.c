@@ -1,22 +1,37 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Opening a file of LMDB, and copying one. The values keep their checksums. */
 #include <errno.h>
+#include <fcntl.h>
 #include <lmdb.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "dead.h"
 #include "layers.h"
 #include "pack.h"
 
 #define PACK_STEP	(8 * MIB)
 #define SPARE_ROOM	(64 * MIB)	/* that the copy leaves to the commits, at most */
+#define LOCK_SIZE	(16 * KIB)	/* more than LMDB needs, so it does not extend the file */
 
 struct step {
 	MDB_dbi dbi;
 	MDB_txn *from, *to;
 	MDB_cursor *cursor;
 };
+
+/* LMDB writes this file through a mapping, where a hole on a full disk raises SIGBUS. */
+static int allocate_lock(const char *path)
+{
+	const int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	const int rc = fd < 0 ? errno : posix_fallocate(fd, 0, LOCK_SIZE);
+
+	if (fd >= 0)
+		close(fd);
+	return rc;
+}
 
 /*
  * No flag may weaken the flush of a commit (E17). MDB_NOTLS lets another thread end the transaction
@@ -32,10 +47,10 @@ int env_open(MDB_env **env, const char *path, bool writes)
 		return rc;
 	mdb_env_set_userctx(*env, allocate(sizeof(unsigned int)));
 	env_get(*env);
-	rc = mdb_env_set_mapsize(*env, MAP_SIZE) ? :
+	lock = text_of("%s-lock", path);
+	rc = (writes ? allocate_lock(lock) : 0) ? : mdb_env_set_mapsize(*env, MAP_SIZE) ? :
 	     mdb_env_open(*env, path, MDB_NOSUBDIR | flags, 0600);
 	/* Only this process uses the table of readers, and it must not pass to a renamed file. */
-	lock = text_of("%s-lock", path);
 	if (writes)
 		unlink(lock);
 	free(lock);
@@ -57,6 +72,11 @@ void env_put(MDB_env *env)
 	free(users);
 }
 
+bool env_is_shared(MDB_env *env)
+{
+	return __atomic_load_n((unsigned int *)mdb_env_get_userctx(env), __ATOMIC_RELAXED) > 1;
+}
+
 void pack_close(struct pack *p)
 {
 	unlink(p->path);
@@ -70,13 +90,34 @@ const char *pack_error(int failure)
 	return mdb_strerror(failure);
 }
 
+static uint64_t tree_bytes(const MDB_stat *tree)
+{
+	return (uint64_t)(tree->ms_branch_pages + tree->ms_leaf_pages + tree->ms_overflow_pages) *
+	       tree->ms_psize;
+}
+
 static uint64_t bytes_in_use(MDB_env *env)
 {
 	MDB_stat tree;
 
 	mdb_env_stat(env, &tree);
-	return (uint64_t)(tree.ms_branch_pages + tree.ms_leaf_pages + tree.ms_overflow_pages) *
-	       tree.ms_psize;
+	return tree_bytes(&tree);
+}
+
+/* If the file system tells no size, only the map limits the file. */
+uint64_t env_room(MDB_txn *txn, MDB_dbi dbi)
+{
+	uint64_t most = MAP_SIZE;
+	MDB_stat tree = { 0 };
+	struct statvfs fs;
+	struct stat st;
+	int fd;
+
+	if (!mdb_env_get_fd(mdb_txn_env(txn), &fd) && !fstat(fd, &st) && !fstatvfs(fd, &fs) &&
+	    fs.f_blocks)
+		most = MIN(most, (uint64_t)st.st_size + (uint64_t)fs.f_bavail * fs.f_frsize);
+	mdb_stat(txn, dbi, &tree);
+	return most - MIN(most, tree_bytes(&tree));
 }
 
 /* A commit that finds the disk full ends the server, so the copy must give up before. */
@@ -113,6 +154,16 @@ static int repeat_edits(const struct step *s, const struct pack *p, const struct
 	return rc;
 }
 
+static int repeat_purge(const struct step *s, const struct dead *dead)
+{
+	int rc = 0;
+	size_t i;
+
+	for (i = 0; !rc && i < dead->step; i++)
+		rc = repeat(s, place_label(places_of(&dead->pass)[i]));
+	return rc;
+}
+
 static int copy_records(const struct step *s, struct pack *p, size_t bytes)
 {
 	MDB_val key = { p->next.length, p->next.bytes }, value;
@@ -131,7 +182,7 @@ static int copy_records(const struct step *s, struct pack *p, size_t bytes)
 	return p->complete ? 0 : rc;
 }
 
-void pack_step(struct pack *p, MDB_env *from, const struct layers *edits)
+void pack_step(struct pack *p, MDB_env *from, const struct layers *edits, const struct dead *dead)
 {
 	struct step s = { 0 };
 	int rc = 0;
@@ -143,7 +194,8 @@ void pack_step(struct pack *p, MDB_env *from, const struct layers *edits)
 	}
 	rc = rc ? : check_room(p, from) ? : mdb_txn_begin(from, NULL, MDB_RDONLY, &s.from) ? :
 	     mdb_txn_begin(p->env, NULL, 0, &s.to) ? : mdb_dbi_open(s.to, NULL, 0, &s.dbi) ? :
-	     mdb_cursor_open(s.from, s.dbi, &s.cursor) ? : repeat_edits(&s, p, edits);
+	     mdb_cursor_open(s.from, s.dbi, &s.cursor) ? : repeat_edits(&s, p, edits) ? :
+	     repeat_purge(&s, dead);
 	/* A step takes more than the commit has appended, so the copy reaches the end. */
 	rc = rc ? : copy_records(&s, p, PACK_STEP + layers_size(edits));
 	if (rc)

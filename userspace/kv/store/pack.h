@@ -11,6 +11,8 @@
 #define MAP_SIZE	(sizeof(size_t) > 4 ? (size_t)(64ULL << 30) : 1024 * MIB)
 
 struct MDB_env;
+struct MDB_txn;
+struct dead;
 struct layers;
 
 /* At first, only @path is set. */
@@ -34,6 +36,9 @@ const char *pack_error(int failure);
 int env_open(struct MDB_env **env, const char *path, bool writes);
 void env_get(struct MDB_env *env);
 void env_put(struct MDB_env *env);
-void pack_step(struct pack *p, struct MDB_env *from, const struct layers *edits);
+bool env_is_shared(struct MDB_env *env);
+uint64_t env_room(struct MDB_txn *txn, unsigned int dbi);
+void pack_step(struct pack *p, struct MDB_env *from, const struct layers *edits,
+	       const struct dead *dead);
 
 #endif /* KV_PACK_H */

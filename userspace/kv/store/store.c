@@ -53,6 +53,11 @@ static bool restore(const struct label *label, struct bytes encoded, void *s)
 	}
 }
 
+static void note_sealed(struct store *s)
+{
+	s->sealed = MAX(s->state.revision, s->state.imported);
+}
+
 struct store *store_open(struct disk *disk)
 {
 	struct store *s = allocate(sizeof(*s));
@@ -69,8 +74,10 @@ struct store *store_open(struct disk *disk)
 	history_init(s);
 	leases_init(s);
 	accounts_init(s);
-	if (disk_walk(disk, label_of(LABEL_ALARM, 0, 0), restore, s))
+	if (disk_walk(disk, label_of(LABEL_ALARM, 0, 0), restore, s)) {
+		note_sealed(s);
 		return s;
+	}
 	store_close(s);
 	return NULL;
 }
@@ -101,7 +108,7 @@ void store_put_message(struct store *s, struct label at, const void *message)
 /* Puts into records what only the memory has. */
 static void store_record(struct store *s)
 {
-	/* E7: store_open() counts each record against the quota, also in earlier releases. */
+	/* E7: after the sweeps, each dead record is either discarded or held. */
 	while (compaction_is_due(s))
 		compaction_step(s);
 	store_put_message(s, label_of(LABEL_STATE, 0, 0), &s->state);
@@ -111,13 +118,27 @@ static void store_record(struct store *s)
 void store_seal(struct store *s, struct position at)
 {
 	store_record(s);
-	disk_seal(s->disk, at, (uint32_t)s->state.format);
+	note_sealed(s);
+	disk_seal(s->disk, at, (uint32_t)s->state.format, s->in_index.done < s->state.compacted);
 }
 
 struct frozen *store_freeze(struct store *s)
 {
+	struct buffer held = { NULL };
+
 	store_record(s);
-	return disk_freeze(s->disk);
+	compaction_list_held(s, &held);
+	return disk_freeze(s->disk, held);
+}
+
+bool store_can_purge(const struct store *s)
+{
+	const struct hold *h = hold_oldest(s);
+
+	if (disk_is_frozen(s->disk))
+		return false;
+	return disk_has_discarded(s->disk) ||
+	       (disk_is_marked(s->disk) && (!h || h->revision >= s->state.compacted));
 }
 
 /* The size that the quota limits. Unlike that of the file, it is the same on each host. */

@@ -60,7 +60,7 @@ struct key {
 	struct node node;
 	struct version *versions;	/* the oldest first */
 	uint32_t count, room;
-	uint32_t gone;			/* so many of the oldest are not in the file */
+	uint32_t gone;			/* so many of the oldest are discarded */
 	uint32_t queued;		/* its entries in &store.changes that make garbage */
 	uint32_t length;
 	int64_t created, version;	/* of the present value; 0 = there is none */
@@ -68,12 +68,6 @@ struct key {
 
 	LIST_ENTRY(key) link;		/* in &lease.keys */
 	uint8_t name[];
-};
-
-/* The place of the change number @index of a revision, or of the next change after it. */
-struct place {
-	int64_t revision;
-	uint32_t index;
 };
 
 struct change {
@@ -89,6 +83,7 @@ struct hold {
 	struct node node;
 	struct store *store;	/* NULL = dropped, by the reader or by the store */
 	int64_t revision;
+	struct bytes key, end;	/* it reads only their records; an empty @end is above all keys */
 };
 
 /* A pass over the changes, which removes what is dead at the revision @goal. */
@@ -157,12 +152,13 @@ struct store {
 	int64_t bytes;			/* cost of all changes that are not dead */
 	int64_t live_bytes;		/* cost of the present values */
 	size_t live_keys;
+	size_t name_bytes;		/* of all in @keys */
 	int64_t ended;			/* cost of all values that changes have ended */
 	struct buffer changes;		/* each struct change from @in_index.done on, in order */
 	uint32_t changed;		/* the number of changes of the next revision */
 	struct sweep in_file, in_index;
 	struct tree holds;
-	struct tree kept;		/* copies of dead records, for the holds */
+	int64_t sealed;			/* no commit has a change of a later revision */
 	struct tally tallies[TALLIES];	/* see cursor.c */
 	unsigned int next_tally;
 	struct buffer scratch;
@@ -182,6 +178,8 @@ void store_close(struct store *s);
 void store_seal(struct store *s, struct position at);
 struct frozen *store_freeze(struct store *s);
 void store_put_message(struct store *s, struct label at, const void *message);
+/* A commit would delete dead records, or note in the file that it has none. */
+bool store_can_purge(const struct store *s);
 int64_t store_used(const struct store *s);
 
 /* apply.c */
@@ -240,22 +238,25 @@ void history_import(struct store *s, const struct record *r);
 void history_end_revision(struct store *s);
 void history_erase(struct store *s);
 
-/* kept.c */
-void kept_init(struct store *s);
-void kept_free(struct store *s);
-void kept_add(struct store *s, const struct version *v);
-void kept_remove(struct store *s, const struct version *v);
-struct bytes version_read(struct store *s, const struct version *v);
+/* holds.c */
+void holds_init(struct store *s);
+void holds_drop(struct store *s);
 /* Takes a hold, or moves it forward. Returns false if @revision is compacted and was not held. */
 bool hold_set(struct hold *h, struct store *s, int64_t revision);
 void hold_drop(struct hold *h);
 struct hold *hold_oldest(const struct store *s);
+/* The lowest revision, up to @revision, at which a reader may need the record of @k. */
+int64_t holds_need(const struct store *s, const struct key *k, int64_t revision);
 /* Drops those whose revision is compacted in @to. */
 void holds_move(struct store *from, struct store *to);
 
 /* compact.c */
 void history_compact(struct store *s, int64_t revision);
 void history_bound(struct store *s);
+/* Drops the holds after whose revision more than @bytes of values have become dead. */
+void compaction_bound_holds(struct store *s, int64_t bytes);
+/* Appends the struct place of each dead record that the finished sweeps have left to a hold. */
+void compaction_list_held(const struct store *s, struct buffer *places);
 bool compaction_is_due(const struct store *s);
 void compaction_step(struct store *s);
 
@@ -337,14 +338,14 @@ static inline struct place version_place(const struct version *v)
 	return (struct place){ v->revision, v->index };
 }
 
-static inline int place_compare(struct place a, struct place b)
-{
-	return number_compare(a.revision, b.revision) ? : number_compare(a.index, b.index);
-}
-
 static inline struct label version_label(const struct version *v)
 {
-	return label_of(LABEL_CHANGE, (uint64_t)v->revision, v->index);
+	return place_label(version_place(v));
+}
+
+static inline struct bytes version_read(struct store *s, const struct version *v)
+{
+	return disk_get(s->disk, version_label(v));
 }
 
 static inline int64_t version_cost(const struct version *v)

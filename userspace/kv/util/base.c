@@ -127,6 +127,15 @@ void buffer_grow(struct buffer *b, size_t more)
 	b->room = room;
 }
 
+void buffer_shrink(struct buffer *b)
+{
+	if ((b->consumed + b->room) / 4 < MAX(b->length, MIB))
+		return;
+	buffer_rewind(b);
+	b->room = b->length + 1;
+	b->data = reallocate(b->data, b->room);
+}
+
 void buffer_add(struct buffer *b, const void *data, size_t length)
 {
 	if (length)

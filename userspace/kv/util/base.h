@@ -58,6 +58,8 @@ void buffer_add_text(struct buffer *b, const char *text);
 __printf(2, 3) void buffer_print(struct buffer *b, const char *format, ...);
 void buffer_consume(struct buffer *b, size_t length);
 void buffer_clear(struct buffer *b);
+/* Gives the memory of a large buffer back if most of it is unused. */
+void buffer_shrink(struct buffer *b);
 void buffer_free(struct buffer *b);
 
 /* Returns room for @more bytes at the end, which do not count yet. */

@@ -86,6 +86,7 @@ bool watch_in_steps(struct replica *r, struct replica *whole, const struct inter
 	static struct hold hold;
 	bool good = true;
 
+	hold = (struct hold){ .key = i->key, .end = i->end };
 	while (good && b.end.revision <= r->store->state.revision) {
 		b = (struct batch){ .next = b.end, .end = b.end };
 		good = !b.end.index && hold_set(&hold, r->store, interest_needs(i, b.end.revision));

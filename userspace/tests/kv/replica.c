@@ -105,7 +105,8 @@ bool replicas_agree(struct replica *a, struct replica *b)
 	buffer_free(&second);
 	return same && store_used(a->store) == store_used(b->store) &&
 	       a->store->live_bytes == b->store->live_bytes &&
-	       a->store->keys.count == b->store->keys.count;
+	       a->store->live_keys == b->store->live_keys &&
+	       (a->store->holds.count || a->store->keys.count == b->store->keys.count);
 }
 
 static void add_base64(struct buffer *json, const char *text, size_t length)

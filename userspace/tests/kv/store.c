@@ -4,11 +4,13 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <lmdb.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include "readers.h"
+#include "store/pack.h"
 #include "tap.h"
 #include "store/jump.h"
 
@@ -550,7 +552,8 @@ static void e8_a_large_snapshot_is_loaded_in_several_commits(void)
 
 	for (i = 0; i < 400; i++)
 		disk_put(r->store->disk, label_of(LABEL_CHANGE, i, 0), record);
-	check(!disk_save(disk_freeze(r->store->disk), fd) && !lseek(fd, 0, SEEK_SET));
+	check(!disk_save(disk_freeze(r->store->disk, (struct buffer){ NULL }), fd));
+	check(!lseek(fd, 0, SEEK_SET));
 	steps = 0;
 	check(!disk_load(d, fd) && !close(fd) && !disk_unflushed(d));
 	check(steps == 4 && flushes == before + 1);
@@ -709,6 +712,33 @@ static void restarts_and_snapshots_change_nothing(void)
 	check(r->store->state.compacted > 1000);
 }
 
+static size_t count_held(struct replica *r)
+{
+	const struct node *n;
+	size_t count = 0;
+	uint32_t i;
+
+	for (n = r->store->keys.first; n; n = n->next) {
+		const struct key *k = container_of(n, struct key, node);
+
+		for (i = k->gone + 1; i < k->count; i++)
+			count += k->versions[i].revision <= r->store->in_file.done &&
+				 k->versions[i - 1].revision < r->store->in_file.done;
+	}
+	return count;
+}
+
+/* Does the last commit of @r, as a crash leaves it, have the state of @model? */
+static bool commit_agrees(struct replica *r, struct replica *model)
+{
+	struct position at;
+	struct replica crashed = { .store = store_open(disk_reopen(r->store->disk, &at)) };
+	const bool same = replicas_agree(&crashed, model);
+
+	store_close(crashed.store);
+	return same;
+}
+
 /* @busy has readers, @idle has none and is often reopened, and @uncut never compacts. */
 static struct replica *busy, *idle, *uncut;
 static size_t most_kept;
@@ -723,13 +753,14 @@ static void go_on(void)
 	free(text);
 	if (rand() % 2)
 		compaction_step(busy->store);
-	most_kept = MAX(most_kept, busy->store->kept.count);
+	most_kept = MAX(most_kept, count_held(busy));
 	check(store_used(busy->store) == store_used(idle->store));
 	if (rand() % 100)
 		return;
 	replica_commit(busy);
 	replica_commit(idle);
 	replica_reopen(idle);
+	check(replicas_agree(busy, idle) && commit_agrees(busy, idle));
 }
 
 static int64_t draw_revision(void)
@@ -753,7 +784,7 @@ static void read_beside_compactions(bool (*read_one)(void))
 		snprintf(tap_note, sizeof(tap_note), "step %d: ", i);
 		check(read_one());
 	}
-	check(most_kept > 10 && replicas_agree(busy, idle) && !busy->store->kept.count);
+	check(most_kept > 10 && replicas_agree(busy, idle) && !count_held(busy));
 	check(changes_from(busy->store, 0) ==
 	      changes_from(busy->store, busy->store->state.compacted));
 }
@@ -830,8 +861,8 @@ static void e7_compaction_counts_at_once_and_deletes_in_steps(void)
 	check(store_used(r->store) == used);
 }
 
-/* Release 0.3 would count such a record, and then refuse other Puts than the other servers. */
-static void e7_no_commit_has_a_dead_record(void)
+/* Release 0.4 would count such a record, and then refuse other Puts than the other servers. */
+static void e7_a_commit_with_a_dead_record_is_marked(void)
 {
 	struct replica *r = begin_with_keys(1, 1);
 	static struct hold hold;
@@ -843,9 +874,140 @@ static void e7_no_commit_has_a_dead_record(void)
 	check(!apply(r, "{compact:{revision:3}}"));
 	used = store_used(r->store);
 	replica_commit(r);
-	check(r->store->kept.count == 1);
+	check(count_held(r) == 1 && !store_can_purge(r->store));
 	replica_reopen(r);
 	check(!hold.store && store_used(r->store) == used && is(changes(r), "3:a= 3:0000 3:a "));
+	check(disk_is_marked(r->store->disk) && store_can_purge(r->store));
+	replica_commit(r);
+	replica_reopen(r);
+	check(!disk_is_marked(r->store->disk) && !store_can_purge(r->store));
+}
+
+/* Leaves a dead record in each page of 16 MiB. The changes that end them are in another order. */
+static void scatter(struct replica *r)
+{
+	Kv__Entry entry = KV__ENTRY__INIT;
+	Kv__Put put = KV__PUT__INIT;
+	char key[16];
+	int i;
+
+	entry.is_case = KV__ENTRY__IS_PUT;
+	entry.put = &put;
+	put.key.data = (uint8_t *)key;
+	put.value.len = 1000;
+	put.value.data = (uint8_t *)filler(put.value.len);
+	for (i = 0; i < 12000; i++) {
+		put.key.len = (size_t)sprintf(key, "%d", i);
+		check(!apply_message(r, &entry));
+	}
+	for (i = 0; i < 4000; i++)
+		check(!apply(r, i % 2 ? PUT("%d", "") : "{delete_range:{key:'%d'}}",
+			     i * 77 % 4000 * 3));
+	replica_commit(r);
+	/* No commit has this deletion before it is dead, and its value goes in the last step. */
+	check(!apply(r, "{delete_range:{key:'11999'}}") && !apply(r, PUT("a", "")));
+	check(!apply(r, "{compact:{revision:%" PRId64 "}}", r->store->state.revision));
+}
+
+static void e7_a_compaction_takes_small_commits_and_survives_a_crash_after_each(void)
+{
+	struct replica *r = begin(), *model = replica_open("b");
+	size_t size;
+	int i;
+
+	scatter(r);
+	scatter(model);
+	replica_reload(model);
+	check(!disk_has_discarded(model->store->disk) && model->store->live_keys == 10000);
+	size = disk_size(r->store->disk);
+	for (i = 0; !i || store_can_purge(r->store); i++) {
+		replica_commit(r);
+		check(i < 100 && commit_agrees(r, model) && disk_is_sound(r->path));
+		if (i == 1)
+			replica_reopen(r);
+		check(disk_is_marked(r->store->disk) == disk_has_discarded(r->store->disk));
+	}
+	check(i > 3 && disk_size(r->store->disk) < size + 10 * MIB);
+	replica_reopen(r);
+	check(!store_can_purge(r->store));
+}
+
+static void e7_a_compaction_waits_for_a_snapshot(void)
+{
+	struct replica *r = begin();
+	const int fd = open("/dev/null", O_WRONLY);
+	struct frozen *frozen;
+	size_t size;
+	int i;
+
+	scatter(r);
+	size = disk_size(r->store->disk);
+	frozen = store_freeze(r->store);
+	for (i = 0; i < 5; i++)
+		replica_commit(r);
+	check(!store_can_purge(r->store) && disk_size(r->store->disk) < size + 2 * MIB);
+	check(!disk_save(frozen, fd) && !close(fd) && store_can_purge(r->store));
+}
+
+static void e7_a_copy_of_the_file_follows_a_compaction(void)
+{
+	struct replica *r = begin(), *copy = replica_open("b");
+	struct pack p = { copy->path };
+
+	scatter(r);
+	while (!p.complete && !p.failure) {
+		store_seal(r->store, (struct position){ r->last.instance });
+		disk_write(r->store->disk);
+		disk_pack(r->store->disk, &p);
+		disk_settle(r->store->disk);
+	}
+	check(p.complete && disk_is_sound(copy->path));
+	env_put(p.env);
+	replica_reopen(copy);
+	check(replicas_agree(r, copy));
+}
+
+static void e7_an_import_may_take_the_label_of_a_dead_record(void)
+{
+	struct replica *r = begin_with_keys(50, 1);
+
+	replica_commit(r);
+	check(!apply(r, "{delete_range:{" ALL "}}") && !apply(r, "{compact:{revision:52}}"));
+	store_seal(r->store, (struct position){ r->last.instance });
+	check(disk_is_purging(r->store->disk) && !apply(r, "{import:{id:1,revision:60}}"));
+	check(!apply(r, "{import:{step:ADD,id:1,kvs:[" KEY_B "]}}"));
+	check(!apply(r, "{import:{step:END,id:1,count:1}}") && is(changes(r), "40:b=2 "));
+	replica_commit(r);
+	replica_reopen(r);
+	check(is(changes(r), "40:b=2 "));
+}
+
+static void e16_a_hold_keeps_only_the_records_of_its_keys(void)
+{
+	struct replica *r = begin_with_keys(50, 1);
+	static struct hold hold;
+
+	hold = (struct hold){ .key = text_bytes("0010"), .end = text_bytes("0013") };
+	check(hold_set(&hold, r->store, 51));
+	check(!apply(r, "{delete_range:{" ALL "}}") && !apply(r, "{compact:{revision:52}}"));
+	replica_commit(r);
+	check(count_held(r) == 3);
+}
+
+static unsigned int forks;
+
+static void count_fork(void)
+{
+	forks++;
+}
+
+/* After a fork(), the child may wait for ever for a lock that another thread has had. */
+static void e17_the_check_of_a_file_does_not_fork(void)
+{
+	struct replica *r = begin_with_keys(1, 1);
+
+	replica_commit(r);
+	check(!pthread_atfork(count_fork, NULL, NULL) && disk_is_sound(r->path) && !forks);
 }
 
 static void e16_a_hold_keeps_no_more_than_the_quota(void)
@@ -861,7 +1023,7 @@ static void e16_a_hold_keeps_no_more_than_the_quota(void)
 		check(i != 30 || hold_set(&young, r->store, r->store->state.revision));
 		compaction_step(r->store);
 	}
-	check(i > 40 && young.store && r->store->kept.count < 15 && !hold_set(&old, r->store, 1));
+	check(i > 40 && young.store && count_held(r) < 15 && !hold_set(&old, r->store, 1));
 }
 
 static void pages_cost_little_more_than_one_list(void)
@@ -1006,7 +1168,13 @@ int main(void)
 	run(e5_a_watch_in_steps_gets_each_event);
 	run(e3_dead_keys_do_not_count_against_a_txn);
 	run(e7_compaction_counts_at_once_and_deletes_in_steps);
-	run(e7_no_commit_has_a_dead_record);
+	run(e7_a_commit_with_a_dead_record_is_marked);
+	run(e7_a_compaction_takes_small_commits_and_survives_a_crash_after_each);
+	run(e7_a_compaction_waits_for_a_snapshot);
+	run(e7_a_copy_of_the_file_follows_a_compaction);
+	run(e7_an_import_may_take_the_label_of_a_dead_record);
+	run(e16_a_hold_keeps_only_the_records_of_its_keys);
+	run(e17_the_check_of_a_file_does_not_fork);
 	run(e16_a_hold_keeps_no_more_than_the_quota);
 	run(pages_cost_little_more_than_one_list);
 	run(keys_only_and_quiet_watches_read_no_values);
