@@ -10,11 +10,13 @@ import pathlib
 import random
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
 
 import ktap
+import room
 from draw import TTL, Draw
 from gateway import PATHS, PATIENCE, Gateway, Refused, encode
 from ktap import wait_for
@@ -184,6 +186,48 @@ def store_opens_after_an_upgrade_and_after_going_back(old):
             assert not list(server.data.glob("*.old*"))
 
 
+def unfinished_compaction_stays_on_its_host(old):
+    """A slow watch keeps dead records in the file of today's server."""
+    def compare():
+        ask(one, "Put", key=b"last")
+        check_equal(contents(one), contents(two))
+        # Release 0.3 has no hashes.
+        for method in ("Hash", "HashKV") if " 0.3" not in output([old, "--version"]) else ():
+            assert ask(one, method)["hash"] == ask(two, method)["hash"]
+
+    with Group(2, start=False) as group:
+        one, two = group.servers
+        start(one, TODAY)
+        start(two, old)
+        stream = room.stall_watch(one, **ALL)
+        one.call("DeleteRange", **ALL)
+        write(Draw(random.Random(5)), one, two)
+        room.compact(one)
+        compare()
+        group.trim(1, 2)
+        two.stop()
+        shutil.rmtree(two.data)
+        start(two, old)
+        assert "loaded the snapshot" in two.said()
+        compare()
+        assert one.metric("paxos_kv_compacting")
+        one.stop(signal.SIGKILL)
+        stream.close()
+        before, one.program = one.file.read_bytes(), old
+        one.launch()
+        assert one.process.wait(PATIENCE) == 1 and "of a later release" in one.said()
+        assert one.file.read_bytes() == before
+        start(one, TODAY)
+        compare()
+        room.scatter(one, 8000)
+        room.flush(one)
+        room.compact(one)
+        one.stop()
+        start(one, old)
+        assert not re.search("rebuilding|loaded", one.said())
+        compare()
+
+
 def replace(group, draw, node, program):
     """This server begins without a store, after the log has lost what it lacks."""
     server, others = group[node], [each for each in group.servers if each.node != node]
@@ -302,7 +346,7 @@ def record_of_a_removed_host_is_retired_alike(old):
 for release, _, directory in (word.partition("=") for word in sys.argv[1:]):
     for case in (routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
                  store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
-                 snapshots_pass_on_its_nodes_and_services,
+                 unfinished_compaction_stays_on_its_host, snapshots_pass_on_its_nodes_and_services,
                  expiry_compaction_and_quota_are_applied_alike, large_quota_waits_for_all_servers,
                  server_that_starts_after_the_rise_ends, record_of_a_removed_host_is_retired_alike):
         if re.search(os.environ["CASE"], case.__name__):
