@@ -53,9 +53,11 @@ etcdctl auth enable
 if etcdctl --user patroni:secret get foreign; then exit 1; fi"""
 CERTIFY = """openssl req -x509 -newkey ed25519 -nodes -subj /CN=kv -keyout /run/kv.key
     -out /run/kv.pem -addext subjectAltName=IP:10.0.0.1,IP:10.0.0.2,IP:10.0.0.3"""
-ADD_LOGIN = r"""sed -i s/127.0.0.1/10.0.0.{node}/ /etc/patroni/dcs.yml
-printf '  %s: %s\n' username patroni password secret protocol https cacert /run/kv.pem \
-    >>/etc/patroni/dcs.yml"""
+ADD_LOGIN = r"printf '  username: patroni\n  password: secret\n' >>/etc/patroni/dcs.yml"
+# pg_createconfig_patroni takes no slash in dcs.yml.
+ADD_TLS = r"""sed -i 's,127.0.0.1:2379,10.0.0.{node}:2379\n  protocol: https\n  cacert: /run/kv.pem,
+    ' /etc/patroni/*-db.yml
+grep /run/kv.pem /etc/patroni/*-db.yml"""
 FLOATING = "10.0.0.100"
 VIP_MANAGER = """VIP_ETCD_USER=patroni VIP_ETCD_PASSWORD=secret "$VIP_MANAGER" --ip {address} \\
     --netmask 24 --interface eth0 --trigger-key /postgresql-common/{version}-db/leader \\
@@ -114,7 +116,9 @@ def fail_over(hosts, version):
         for host in hosts if where == "all" else hosts[:1]:
             host.run(command)
             if "dcs.yml" in command:
-                host.run(ADD_LOGIN.format(node=host.node))
+                host.run(ADD_LOGIN)
+            if "createconfig" in command:
+                host.run(ADD_TLS.format(node=host.node))
     for host in hosts:
         host.run(VIP_MANAGER.format(address=FLOATING, version=version))
     old = wait_for(lambda: next((host for host in hosts if host.is_primary()), None))
