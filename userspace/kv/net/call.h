@@ -20,7 +20,7 @@ enum verb { VERB_OTHER, VERB_GET, VERB_HEAD, VERB_POST };
 /* Why call_room() has returned 0: the call has too much output, or other calls have. */
 enum want { WANTS_NOTHING, WANTS_READER, WANTS_SHARE };
 
-/* What a call needs beside its right (U9): nothing, that logins are on, or also a login. */
+/* U9: beside its right, a call may need that logins are on, or also a login. */
 enum guard { GUARD_NONE, GUARD_LOGINS_ON, GUARD_LOGIN };
 
 struct token_life {
