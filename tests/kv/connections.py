@@ -62,7 +62,7 @@ def http1_refuses_a_bare_cr_outside_the_data():
                 assert statuses(group[1], *pieces) == [400], pieces
         assert group[1].refusals() == {"protocol": 2 * len(lines)}
         assert statuses(group[1], post(b"kv/range", body + b"\r") + chunked + b"2\r\n" + body[:2] +
-                        b"\r\nd\r\n" + body[2:] + b"\r\n0\r\n\r\n") == [200, 200]
+                        b"\r\n0d\r\n" + body[2:] + b"\r\n0\r\n\r\n") == [200, 200]
 
 
 def txn_may_have_4095_operations_in_all():

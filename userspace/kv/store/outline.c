@@ -73,12 +73,12 @@ void answer_range(struct store *s, const Kv__Range *r, struct answer *a)
 	answer_excerpt(s, &(struct excerpt){ r, moment_of(s, r), F_RANGE_KVS, true }, a);
 }
 
-void answer_previous(struct store *s, struct span span, uint32_t field, struct answer *a)
+void answer_previous(struct store *s, struct span keys, uint32_t field, struct answer *a)
 {
 	Kv__Range r = KV__RANGE__INIT;
 
-	r.key = (ProtobufCBinaryData){ span.key.length, (uint8_t *)span.key.data };
-	r.range_end = (ProtobufCBinaryData){ span.end.length, (uint8_t *)span.end.data };
+	r.key = (struct ProtobufCBinaryData){ keys.key.length, (uint8_t *)keys.key.data };
+	r.range_end = (struct ProtobufCBinaryData){ keys.end.length, (uint8_t *)keys.end.data };
 	answer_excerpt(s, &(struct excerpt){ &r, moment_of(s, &r), field }, a);
 }
 

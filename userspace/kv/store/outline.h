@@ -29,8 +29,8 @@ struct outline {
 
 /* Both add records, or leave a gap if @a allows that. Neither checks the revision. */
 void answer_range(struct store *s, const Kv__Range *r, struct answer *a);
-/* The present values in @span, before an operation changes them. */
-void answer_previous(struct store *s, struct span span, uint32_t field, struct answer *a);
+/* The present values of @keys, before an operation changes them. */
+void answer_previous(struct store *s, struct span keys, uint32_t field, struct answer *a);
 /* Like answer_range(), with that check. */
 enum error range_read(struct store *s, const Kv__Range *r, struct answer *a);
 
