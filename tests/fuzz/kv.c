@@ -252,13 +252,14 @@ static void act(enum action action, uint8_t argument, struct bytes b)
 static struct buffer snapshot_of(struct store *s)
 {
 	const int fd = memfd_create("snapshot", 0);
+	FILE *file = fdopen(fd, "w");
 	struct buffer b = { NULL };
 	size_t length;
 
-	fuzz_check(!disk_save(store_freeze(s), fd));
+	fuzz_check(!disk_save(store_freeze(s), file));
 	length = lseek(fd, 0, SEEK_CUR);
 	fuzz_check(pread(fd, buffer_extend(&b, length), length, 0) == (ssize_t)length);
-	close(fd);
+	fclose(file);
 	return b;
 }
 

@@ -26,6 +26,7 @@ STAILQ_HEAD(items, item);
 
 static struct paxosnl_log {
 	struct paxosnl_service service;
+	paxosnl_state_cb save, load;
 	struct items waiting, decided;
 	enum paxosnl_status failure;
 	uint64_t instance, recovery, passed;
@@ -87,10 +88,10 @@ void log_recover(void)
 
 void log_reload(void)
 {
-	const int fd = memfd_create("snapshot", 0);
+	FILE *file = fdopen(memfd_create("snapshot", 0), "w+");
 
-	fuzz_check(!the.service.freeze(fd, NULL) && !the.service.save(fd, NULL));
-	fuzz_check(!lseek(fd, 0, SEEK_SET) && !the.service.load(fd, NULL) && !close(fd));
+	fuzz_check(!the.service.freeze(-1, NULL) && !the.save(file, NULL));
+	fuzz_check(!fseek(file, 0, SEEK_SET) && !the.load(file, NULL) && !fclose(file));
 }
 
 void log_replay(struct store *s)
@@ -172,9 +173,13 @@ void paxosnl_log_close(struct paxosnl_log *log)
 	items_free(&log->waiting);
 }
 
-enum paxosnl_status paxosnl_log_serve(struct paxosnl_log *log,
-				      const struct paxosnl_service *service, void *data)
+enum paxosnl_status paxosnl_log_serve_streams(struct paxosnl_log *log,
+					      const struct paxosnl_service *service,
+					      paxosnl_state_cb save, paxosnl_state_cb load,
+					      void *data)
 {
+	log->save = save;
+	log->load = load;
 	log->service = *service;
 	return PAXOSNL_OK;
 }
@@ -215,7 +220,12 @@ enum paxosnl_status paxosnl_log_pause(struct paxosnl_log *log, bool paused)
 	return PAXOSNL_OK;
 }
 
-enum paxosnl_status paxosnl_log_set_progress(struct paxosnl_log *log, paxosnl_progress_cb progress)
+enum paxosnl_status paxosnl_log_withdraw(struct paxosnl_log *log)
+{
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log)
 {
 	return PAXOSNL_OK;
 }

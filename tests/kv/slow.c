@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * For LD_PRELOAD. The server saves and loads a snapshot at $RATE bytes a second, and its library
- * verifies one at four times that rate.
- */
+/* For LD_PRELOAD. The server saves and loads a snapshot at $RATE bytes a second. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <stdio.h>
@@ -10,7 +7,6 @@
 #include <unistd.h>
 
 #define RECORD_MIN	4096
-#define BLOCK		(256 * 1024)
 
 static void take_time(size_t bytes)
 {
@@ -33,18 +29,4 @@ size_t fread(void *bytes, size_t size, size_t count, FILE *file)
 	if (count >= RECORD_MIN)
 		take_time(count);
 	return real(bytes, size, count, file);
-}
-
-ssize_t pwrite64(int fd, const void *bytes, size_t length, off64_t at)
-{
-	__typeof__(pwrite64) *real = dlsym(RTLD_NEXT, __func__);
-
-	if (length == BLOCK && gettid() == getpid())
-		take_time(length / 4);
-	return real(fd, bytes, length, at);
-}
-
-ssize_t pwrite(int fd, const void *bytes, size_t length, off_t at)
-{
-	return pwrite64(fd, bytes, length, at);
 }

@@ -462,6 +462,24 @@ enum paxosnl_status paxosnl_log_serve(struct paxosnl_log *log,
 				      const struct paxosnl_service *service, void *data);
 
 /**
+ * paxosnl_log_serve_streams - like paxosnl_log_serve(), but without a temporary copy of the state
+ * @log: the handle; it can have only one application
+ * @service: the application, without "save" and "load". Its "freeze" gets the descriptor -1.
+ * @save: write the state into a stream, which cannot seek. Any write may fail, even the first.
+ * @load: replace the state with one from a stream of verified bytes. Unless it is empty, the stream
+ *	can seek, which tells its size. Any read may fail. The function must then fail too, and
+ *	leave the state as it was. It may also do that and return -ENOSPC, and is then called again
+ *	after a pause. Another thread may read the stream until the function returns.
+ * @data: passed to the functions
+ *
+ * Return: PAXOSNL_OK or an error. A call that fails changes nothing.
+ */
+enum paxosnl_status paxosnl_log_serve_streams(struct paxosnl_log *log,
+					      const struct paxosnl_service *service,
+					      paxosnl_state_cb save, paxosnl_state_cb load,
+					      void *data);
+
+/**
  * paxosnl_log_instance - tell how far the application has got in the log
  * @log: the handle
  *
@@ -498,6 +516,18 @@ uint64_t paxosnl_log_hash(const struct paxosnl_log *log);
  * hash.
  */
 enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instance);
+
+/**
+ * paxosnl_log_withdraw - report that the next start would not find the flushed state
+ * @log: as for paxosnl_log_durable()
+ *
+ * Call this if the files of a running application are deleted or replaced. No node relies on its
+ * positions any more, and the handle saves snapshots instead, the first one at once. The next
+ * paxosnl_log_durable() with an instance above 0 ends that.
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_withdraw(struct paxosnl_log *log);
 
 /**
  * paxosnl_log_durable_due - tell whether the application should flush and report its position now

@@ -816,6 +816,18 @@ def test_report_without_privileges_shows_in_health():
         reports_are_shown(group)
 
 
+def test_size_of_the_state_shows_in_health():
+    with Sandbox(nodes=1) as group, group.at(1), group.log(1, Sum()) as log:
+        log.execute(b'1')
+        log.alive()
+        log.set_size(1 << 60)
+        wait_for(lambda: [fault[0] for fault in health()[1]] == ['no-room'])
+        log.set_size(1)
+        wait_for(lambda: health() == (0, [], []))
+        with group.log(1) as other, raises(paxos.Failed):
+            other.alive()
+
+
 def test_apply_may_report():
     class Complains(paxos.Application):
         def apply(self, entry):

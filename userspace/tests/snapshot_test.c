@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/statvfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -18,6 +19,7 @@
 #include "netlink/nl.h"
 #include "peer/record.h"
 #include "peer/transfer.h"
+#include "snapshot/condition.h"
 #include "tap.h"
 #include "trim/trim.h"
 
@@ -105,6 +107,17 @@ int __wrap_sync_file_range(int fd, off64_t at, off64_t length, unsigned int flag
 {
 	errno = sync_error;
 	return sync_error && flags & SYNC_FILE_RANGE_WAIT_BEFORE ? -1 : 0;
+}
+
+/* The room that an empty file would have, 0 = not known. */
+static uint64_t disk_room;
+
+int fstatvfs(int fd, struct statvfs *fs)
+{
+	*fs = (struct statvfs){ .f_frsize = 1, .f_blocks = disk_room };
+	if (disk_room)
+		fs->f_bavail = disk_room - (uint64_t)lseek(fd, 0, SEEK_END);
+	return 0;
 }
 
 static void begin(void)
@@ -944,6 +957,109 @@ static void only_a_running_position_or_an_intact_snapshot_is_a_copy(void)
 	check(!holdings_read(&st, HOLDINGS_COPY, &h) && !h.copy_instance);
 }
 
+static void hung_application_is_no_copy_and_an_older_one_never_hangs(void)
+{
+	struct condition c = { .vitals = { nl_now(), 1234 } };
+	struct condition_slot slot = { .fd = -1 };
+	struct store st;
+	int fd = -1;
+
+	begin_stopped(&st);
+	check(!store_keep_running(&st, &fd) && !store_show_condition(&st, &slot, &c));
+	check(store_is_running(&st) && store_state_size(&st) == 1234);
+	c.vitals.alive_at = 1;
+	check(!store_show_condition(&st, &slot, &c));
+	check(store_hung_for(&st) && !store_is_running(&st));
+	store_end_saving(slot.fd);
+	check(!store_hung_for(&st) && store_state_size(&st) == 1234);
+	/* Without vitals, only the texts are written, as by release 0.4. */
+	slot.fd = -1;
+	check(!store_show_condition(&st, &slot, &(struct condition){ 0 }));
+	check(!store_hung_for(&st) && store_is_running(&st) && !store_state_size(&st));
+	store_end_saving(slot.fd);
+	store_end_saving(fd);
+}
+
+static void only_a_save_or_a_load_tells_progress(void)
+{
+	struct condition_slot slot = { .fd = -1 };
+	struct store st;
+	struct fixed f;
+	int work;
+
+	begin_stopped(&st);
+	work = store_begin_saving(&st);
+	check(!store_fix_base(&st, 5, NULL, &f) && !store_progress_time(&st));
+	store_note_progress(&st);
+	check(store_progress_time(&st));
+	store_end_saving(f.fd);
+	check(!store_progress_time(&st));
+	check(!store_show_condition(&st, &slot, &(struct condition){ .vitals = { 7 } }));
+	check(store_progress_time(&st) == 7);
+	store_end_saving(work);
+	check(!store_progress_time(&st));
+	store_end_saving(slot.fd);
+}
+
+static void retry_does_not_hide_a_failing_save(void)
+{
+	struct holdings h;
+	struct store st;
+	int work;
+
+	begin_stopped(&st);
+	store_ask_save(&st);
+	work = store_begin_saving(&st);
+	store_note_unsaved(&st, -EIO);
+	store_note_unsaved(&st, -EAGAIN);
+	check(!store_save_is_overdue(&st));
+	store_note_unsaved(&st, -EIO);
+	store_ask_save(&st);
+	check(!holdings_read(&st, HOLDINGS_QUICK, &h) && h.down);
+	check(!snapshot_save_as(nl, "g", 5, NULL, save, NULL) && !store_save_is_overdue(&st));
+	store_end_saving(work);
+}
+
+static void save_of_unknown_size_leaves_the_reserve(void)
+{
+	struct store st;
+
+	begin_stopped(&st);
+	disk_room = LENGTH + ROOM_SMALL_FILES / 2;
+	check(snapshot_save_as(nl, "g", 5, NULL, save, NULL) == -ENOSPC && store_is_empty(&st));
+	disk_room += ROOM_SMALL_FILES;
+	check(!snapshot_save_as(nl, "g", 5, NULL, save, NULL));
+	disk_room = 0;
+}
+
+static int load_or_refuse(FILE *file, void *result)
+{
+	check(!fseek(file, 0, SEEK_END) && ftell(file) == sizeof(state));
+	rewind(file);
+	return *(int *)result ? : load(file, NULL);
+}
+
+static void failed_load_from_a_stream_is_repeated(void)
+{
+	const struct paxosnl_application streams = { apply, save, load_or_refuse };
+	int result = -ENOSPC;
+	struct reader *r;
+
+	begin();
+	value(1, 1);
+	state.count = 1;
+	check(!snapshot_save_as(nl, "g", 1, NULL, save, NULL));
+	state.count = 0;
+	group.trim = 1;
+	check(!reader_open(&r, nl, "g", &streams, &result));
+	reader_serve(r, &(struct paxosnl_service){ sizeof(struct paxosnl_service) });
+	check(reader_step(r) == -ENODATA && !r->broken && !reader_instance(r) && !r->saved);
+	result = 0;
+	r->load_at = 0;
+	check(reader_step(r) >= 0 && reader_instance(r) == 1 && state.count == 1);
+	reader_close(r);
+}
+
 static void copy_counts_only_from_this_release_group_and_incarnation(void)
 {
 	static struct survey sv;
@@ -1004,6 +1120,11 @@ int main(void)
 	run(source_without_an_application_sends_its_latest_sessions);
 	run(passed_node_has_its_sessions_and_the_mark_but_no_state);
 	run(only_a_running_position_or_an_intact_snapshot_is_a_copy);
+	run(hung_application_is_no_copy_and_an_older_one_never_hangs);
+	run(only_a_save_or_a_load_tells_progress);
+	run(retry_does_not_hide_a_failing_save);
+	run(save_of_unknown_size_leaves_the_reserve);
+	run(failed_load_from_a_stream_is_repeated);
 	run(copy_counts_only_from_this_release_group_and_incarnation);
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }

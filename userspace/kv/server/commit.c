@@ -58,6 +58,7 @@ static bool try_writing(void)
 		return true;
 	}
 	wake_after(0);
+	files_refuse_overwritten();
 	errno = pthread_create(&thread, NULL, write_sealed, NULL);
 	if (errno)
 		die(EXIT_FAILED, "cannot start a thread for the commit: %m");
@@ -72,11 +73,16 @@ void commit_end(void)
 		histogram_add(&server.counts.commits, write_time);
 		files_settle(sealed);
 		server.counts.purges += !disk_is_purging(server.store->disk);
-		paxosnl_log_durable(server.log, sealed.instance);
+		group_report_file();
 	}
 	if (stage != IDLE)
 		wake_after(0);
 	stage = IDLE;
+}
+
+bool commit_is_writing(void)
+{
+	return stage == WRITING;
 }
 
 static void timer_ready(struct source *source, uint32_t events)

@@ -17,7 +17,9 @@
 #include "server.h"
 #include "store/pack.h"
 
-enum { STORE, NEW, LOADED, PACKED, OLD, FILES };
+#define REWRITE_PAUSE	(5 * SECOND)	/* between two attempts to write a deleted file */
+
+enum { STORE, NEW, LOADED, PACKED, OLD, DIRECTORY, FILES };
 
 static const struct store_hooks hooks = {
 	watches_changed, watches_end, expiry_renewed, expiry_revoked,
@@ -27,6 +29,8 @@ static char *paths[FILES];
 static int directory = -1;
 static struct position committed;	/* instance 0 = the store is in NEW */
 static bool keep;			/* STORE may have keys that its successor lacks */
+static struct stat own;			/* the file that was last opened or installed as STORE */
+static enum presence presence;
 
 /* Defragment. A commit's thread uses @copy and reads @stage, which change only between commits. */
 static struct {
@@ -38,7 +42,7 @@ static struct {
 
 /* A store that a thread reads, while the loop goes on with the earlier one. */
 struct reading {
-	int fd;			/* of the snapshot */
+	FILE *snapshot;
 	struct position at;
 	struct store *store;	/* NULL = the source is not valid */
 };
@@ -77,6 +81,26 @@ static void make_directory(char *path)
 		die(EXIT_FAILED, "cannot create %s: %m; see --data", path);
 	flush_directory(parent);
 	close(parent);
+}
+
+/* Another error than these two does not show that the name is gone. */
+static enum presence presence_of(const char *path, const struct stat *file)
+{
+	struct stat named;
+
+	if (stat(path, &named))
+		return errno == ENOENT || errno == ENOTDIR ? FILE_DELETED : FILE_PRESENT;
+	return named.st_dev == file->st_dev && named.st_ino == file->st_ino ? FILE_PRESENT :
+									      FILE_REPLACED;
+}
+
+/* Another directory at that path may belong to another server. */
+static bool directory_is_own(void)
+{
+	struct stat opened;
+
+	return !fstat(directory, &opened) && opened.st_nlink &&
+	       presence_of(paths[DIRECTORY], &opened) == FILE_PRESENT;
 }
 
 /* The round begins anew, with the next store. */
@@ -132,6 +156,8 @@ static bool take_store_from(void *(*read)(void *reading), struct reading *r)
 		until.tv_nsec = (long)(end % SECOND) * 1000;
 		if (!pthread_timedjoin_np(thread, NULL, &until))
 			break;
+		if (load_has_advanced())
+			paxosnl_log_alive(server.log);
 		server.meanwhile();
 	}
 	if (!r->store)
@@ -177,10 +203,10 @@ void files_open(void)
 	if (flock(directory, LOCK_EX | LOCK_NB))
 		die(EXIT_FAILED, "cannot lock %s: %s", path,
 		    errno == EWOULDBLOCK ? "another paxos-kv uses it" : strerror(errno));
-	free(path);
+	paths[DIRECTORY] = path;
 	unlink(paths[LOADED]);
 	unlink(paths[PACKED]);
-	if (access(paths[STORE], F_OK) && errno == ENOENT)
+	if (stat(paths[STORE], &own) && errno == ENOENT)
 		return files_start_anew();
 	if (take_store_from(read_sound_file, &(struct reading){ 0 }))
 		return;
@@ -215,6 +241,41 @@ int files_directory(void)
 	return directory;
 }
 
+const char *files_directory_path(void)
+{
+	return paths[DIRECTORY];
+}
+
+enum presence files_presence(void)
+{
+	return presence;
+}
+
+/* After a copy onto the open file, the keys in memory do not fit its records. */
+void files_refuse_overwritten(void)
+{
+	if (disk_is_overwritten(server.store->disk))
+		die(EXIT_FAILED, "another program has overwritten %s", paths[STORE]);
+}
+
+void files_check(void)
+{
+	static uint64_t rewrite_at;
+	const enum presence before = presence;
+
+	files_refuse_overwritten();
+	presence = committed.instance ? presence_of(paths[STORE], &own) : FILE_PRESENT;
+	if (presence == FILE_DELETED && !directory_is_own())
+		presence = FILE_REPLACED;
+	if (presence != before)
+		say("%s %s", paths[STORE], presence == FILE_PRESENT ? "has the store again" :
+					   "is deleted or replaced");
+	if (presence == FILE_DELETED && !files_are_packing() && server.now >= rewrite_at) {
+		rewrite_at = server.now + REWRITE_PAUSE;
+		files_want_pack();
+	}
+}
+
 static void move_aside(void)
 {
 	char *path = text_of("%s", paths[OLD]);
@@ -234,10 +295,10 @@ static void move_aside(void)
 /* After a crash between the two renames, the store is missing and is built again. */
 static void install(const char *path)
 {
-	if (keep)
+	if (keep || presence_of(paths[STORE], &own) == FILE_REPLACED)
 		move_aside();
 	keep = false;
-	if (rename(path, paths[STORE]))
+	if (stat(path, &own) || rename(path, paths[STORE]))
 		die(EXIT_FAILED, "cannot rename %s to %s: %m", path, paths[STORE]);
 	flush_directory(directory);
 }
@@ -273,9 +334,15 @@ void files_pack(void)
 		pack_close(&packing.copy);
 	if (packing.stage != COPYING)
 		return;
-	disk_pack(server.store->disk, &packing.copy);
-	if (packing.copy.complete)
+	if (directory_is_own())
+		disk_pack(server.store->disk, &packing.copy);
+	if (!directory_is_own() || presence_of(paths[STORE], &own) == FILE_REPLACED) {
+		packing.copy.complete = false;
+		packing.copy.failure = ESTALE;
+		pack_close(&packing.copy);
+	} else if (packing.copy.complete) {
 		install(paths[PACKED]);
+	}
 }
 
 /* A round begins after a commit, which has removed the records of all earlier compactions. */
@@ -319,8 +386,10 @@ static void *read_snapshot(void *reading)
 {
 	struct disk *d = open_empty(paths[LOADED]);
 	struct reading *r = reading;
-	const char *why = disk_load(d, r->fd);
+	const char *why;
 
+	disk_watch(d, load_note_record);
+	why = disk_load(d, r->snapshot);
 	if (why)
 		disk_close(d);
 	else
@@ -330,6 +399,7 @@ static void *read_snapshot(void *reading)
 		unlink(paths[LOADED]);
 		return NULL;
 	}
+	disk_watch(d, NULL);
 	keep |= is_lost_by(r->store);
 	unlink(paths[NEW]);
 	store_seal(r->store, r->at);
@@ -338,9 +408,12 @@ static void *read_snapshot(void *reading)
 	return NULL;
 }
 
-bool files_load(int fd, struct position at)
+bool files_load(FILE *snapshot, struct position at)
 {
-	if (!take_store_from(read_snapshot, &(struct reading){ fd, at }))
+	if (!directory_is_own())
+		die(EXIT_FAILED, "cannot load a snapshot: %s is deleted or replaced",
+		    paths[DIRECTORY]);
+	if (!take_store_from(read_snapshot, &(struct reading){ snapshot, at }))
 		return false;
 	files_settle(at);
 	return true;

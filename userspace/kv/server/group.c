@@ -45,6 +45,35 @@ static struct position log_position(void)
 	};
 }
 
+uint64_t group_state_size(void)
+{
+	return (uint64_t)store_used(server.store);
+}
+
+/* E17: only a file that the next start would open has a position. */
+enum paxosnl_status group_report_file(void)
+{
+	files_check();
+	paxosnl_log_alive(server.log);
+	if (files_presence() != FILE_PRESENT)
+		return paxosnl_log_withdraw(server.log);
+	return paxosnl_log_durable(server.log, files_position().instance);
+}
+
+/* A commit that does not end gives no sign of life. */
+static void watch_file(void)
+{
+	const enum presence before = files_presence();
+
+	paxosnl_log_set_size(server.log, group_state_size(), files_directory());
+	if (commit_is_writing())
+		return;
+	paxosnl_log_alive(server.log);
+	files_check();
+	if (files_presence() != before)
+		group_report_file();
+}
+
 static void commit(void)
 {
 	if (commit_begin(position))
@@ -98,31 +127,31 @@ static int freeze(int fd, void *data)
 	return 0;
 }
 
-static int save(int fd, void *data)
+static int save(FILE *file, void *data)
 {
 	(void)data;
-	return disk_save(frozen, fd);
-}
-
-static void load_is_near(void *data)
-{
-	(void)data;
-	commit_end();
-	if (clock_now() - server.now >= LOAD_TURN)
-		server.meanwhile();
+	return disk_save(frozen, file);
 }
 
 /* E8 */
-static int load(int fd, void *data)
+static int load(FILE *file, void *data)
 {
+	const off_t size = fseeko(file, 0, SEEK_END) ? 0 : ftello(file);
 	const Kv__State old = server.store->state, *new;
+	bool loaded;
 
 	(void)data;
+	rewind(file);
 	commit_end();
-	if (!files_load(fd, log_position()))
+	if (!load_begin((uint64_t)size))
+		return -ENOSPC;
+	loaded = files_load(file, log_position());
+	if (!load_end())
+		return -ENOSPC;
+	if (!loaded)
 		return -1;
 	position = log_position();
-	paxosnl_log_durable(server.log, position.instance);
+	group_report_file();
 	say("loaded the snapshot of instance %" PRIu64, position.instance);
 	new = &server.store->state;
 	if (new->cluster == old.cluster && new->imported == old.imported && !new->importing)
@@ -143,7 +172,7 @@ static enum paxosnl_status attach(void)
 {
 	struct paxosnl_service service = {
 		.size = sizeof(service), .name = "paxos-kv", .topic = TOPIC,
-		.apply = apply, .save = save, .load = load, .freeze = freeze,
+		.apply = apply, .freeze = freeze,
 	};
 	enum paxosnl_status status;
 	uint64_t recovery;
@@ -161,10 +190,9 @@ static enum paxosnl_status attach(void)
 	service.instance = position.instance;
 	service.hash = position.hash;
 	paxosnl_log_set_timeout(server.log, REQUEST_TIME / 1000);
-	status = paxosnl_log_serve(server.log, &service, NULL) ? :
-		 paxosnl_log_set_progress(server.log, load_is_near) ? :
+	status = paxosnl_log_serve_streams(server.log, &service, save, load, NULL) ? :
 		 paxosnl_log_set_lineage(server.log, position.lineage) ? :
-		 paxosnl_log_durable(server.log, files_position().instance) ? :
+		 group_report_file() ? :
 		 paxosnl_log_recovery(server.log, &recovery);
 	if (status)
 		return status;
@@ -219,6 +247,9 @@ void group_close(void)
 	if (!server.log)
 		return;
 	commit_now(position);
+	watch_file();
+	if (files_presence() != FILE_PRESENT && paxosnl_log_save(server.log))
+		say("cannot save the store, whose file is gone: %s", paxosnl_log_error(server.log));
 	detach();
 }
 
@@ -377,10 +408,10 @@ void group_tick(void)
 		group_open();
 	if (!server.log)
 		return;
+	watch_file();
 	if (paxosnl_log_stalled(server.log))
 		group_complain(paxosnl_log_stalled(server.log));
 	report_alarm();
-	paxosnl_log_set_size(server.log, (uint64_t)store_used(server.store), files_directory());
 	room_tick();
 	report_health(group_trouble(), false);
 	if (server.caught_up)

@@ -5,8 +5,12 @@
 #include "server.h"
 
 #define WAIT	"wait, and mend any other fault; the server's log has the details"
+#define FREE	"free space on that file system"
 
-enum state { WORKS, IMPORTING, NOT_READY, LEADERLESS, CORRUPT, FULL, SHORT_OF_ROOM };
+enum state {
+	WORKS, IMPORTING, NOT_READY, LEADERLESS, CORRUPT, FULL, SHORT_OF_ROOM,
+	DELETED, REPLACED, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD,
+};
 
 static const struct {
 	enum paxosnl_health level;
@@ -18,8 +22,15 @@ static const struct {
 		"wait for \"paxos-kv --import\", repeat it, or run \"paxos-kv --drop-import\"" },
 	[NOT_READY] = { PAXOSNL_HEALTH_FAULT, "is not ready: ", WAIT },
 	[LEADERLESS] = { PAXOSNL_HEALTH_FAULT, "gets no answer from a leader", WAIT },
+	[DELETED] = { PAXOSNL_HEALTH_FAULT, "writes the deleted store.mdb anew in ",
+		"do not stop the server; if this lasts, see its log, and " FREE },
+	[REPLACED] = { PAXOSNL_HEALTH_FAULT, "would not find its own store.mdb at a start in ",
+		"back up the keys with \"etcdctl snapshot save FILE\", and then restart the server" },
+	[NO_ROOM_TO_LOAD] = { PAXOSNL_HEALTH_FAULT, "cannot rebuild its store without ", FREE },
+	[NO_ROOM_TO_REBUILD] = { PAXOSNL_HEALTH_WARNING, "could not rebuild its store without ",
+		FREE },
 	[CORRUPT] = { PAXOSNL_HEALTH_FAULT, "has the alarm CORRUPT",
-		"compare the servers with \"etcdctl endpoint hashkv --cluster\", delete a store that differs, and run \"etcdctl alarm disarm\""
+		"compare the servers with \"etcdctl endpoint hashkv --cluster\"; if one differs from a majority that agrees, stop that server, move its store.mdb and its node's file \"snapshot\" away, and start it; then run \"etcdctl alarm disarm\""
 	},
 	[FULL] = { PAXOSNL_HEALTH_ALARM, "has the alarm NOSPACE, and takes no Puts",
 		"run \"paxos-kv --set quota=SIZE\", or delete keys and compact; then run \"etcdctl alarm disarm\""
@@ -41,6 +52,10 @@ bool has_alarm(Kv__Alarm__Type type)
 
 static enum state state_of(const char *trouble)
 {
+	if (trouble && load_shortage())
+		return NO_ROOM_TO_LOAD;
+	if (files_presence() != FILE_PRESENT)
+		return files_presence() == FILE_DELETED ? DELETED : REPLACED;
 	if (trouble)
 		return trouble == error_text(ERR_IMPORTING) ? IMPORTING : NOT_READY;
 	if (reads_silence() >= LEADERLESS_TIME)
@@ -49,7 +64,28 @@ static enum state state_of(const char *trouble)
 		return CORRUPT;
 	if (has_alarm(KV__ALARM__TYPE__NOSPACE))
 		return FULL;
-	return room_shortage() ? SHORT_OF_ROOM : WORKS;
+	if (room_shortage())
+		return SHORT_OF_ROOM;
+	return load_coming_shortage() ? NO_ROOM_TO_REBUILD : WORKS;
+}
+
+static const char *detail_of(enum state state, const char *trouble)
+{
+	switch (state) {
+	case NOT_READY:
+		return trouble;
+	case SHORT_OF_ROOM:
+		return room_shortage();
+	case DELETED:
+	case REPLACED:
+		return files_directory_path();
+	case NO_ROOM_TO_LOAD:
+		return load_shortage();
+	case NO_ROOM_TO_REBUILD:
+		return load_coming_shortage();
+	default:
+		return NULL;
+	}
 }
 
 void report_health(const char *trouble, bool only_news)
@@ -62,7 +98,7 @@ void report_health(const char *trouble, bool only_news)
 		return;
 	reported = state;
 	snprintf(text, sizeof(text), "paxos-kv %s%s", reports[state].text,
-		 state == NOT_READY ? trouble : state == SHORT_OF_ROOM ? room_shortage() : "");
+		 detail_of(state, trouble) ? : "");
 	if (paxosnl_log_report(server.log, reports[state].level, text, reports[state].remedy))
 		group_complain(paxosnl_log_error(server.log));
 }

@@ -73,6 +73,9 @@ void server_stop(void);
 /* group.c */
 void group_step(void);
 void group_tick(void);
+uint64_t group_state_size(void);
+/* No commit may be writing. */
+enum paxosnl_status group_report_file(void);
 void group_close(void);
 /* Follows group_close(), when no call is left. */
 void group_close_store(void);
@@ -97,6 +100,7 @@ void room_tick(void);
 bool commit_begin(struct position at);
 /* Waits for a commit that is being written, and drops one that waits for the journal. */
 void commit_end(void);
+bool commit_is_writing(void);
 /* Commits and waits for that, unless the journal is late. */
 void commit_now(struct position at);
 /* Work that takes several commits waits for the next one. */
@@ -122,7 +126,23 @@ bool files_have_packed(uint64_t round, const char **failure);
 void files_rewind(void);
 /* Goes on with an empty store. The old file stays until the new one has its first commit. */
 void files_start_anew(void);
-bool files_load(int fd, struct position at);
+bool files_load(FILE *snapshot, struct position at);
+const char *files_directory_path(void);
+/* What the next start would find in place of the store's file. */
+enum presence { FILE_PRESENT, FILE_DELETED, FILE_REPLACED };
+enum presence files_presence(void);
+/* Updates that, and has a deleted file written anew. No commit may be writing. */
+void files_check(void);
+void files_refuse_overwritten(void);
+
+/* load.c; both ends return false if the new store has no room */
+bool load_begin(uint64_t size);
+bool load_note_record(const struct disk *d, size_t length);
+bool load_has_advanced(void);
+bool load_end(void);
+/* The room that the last load has lacked, and that one would lack now; NULL = none. */
+const char *load_shortage(void);
+const char *load_coming_shortage(void);
 
 /* commands.c */
 enum errand { ERRAND_IDLE, ERRAND_BUSY, ERRAND_APPLIED };

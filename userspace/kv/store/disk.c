@@ -34,7 +34,6 @@
 /* In the version of a file. Releases before 0.5 would count dead records, and refuse this bit. */
 #define MARK_DEAD	0x80000000U
 #define RECORD_MAX	(4 * MIB)
-#define FILE_BUFFER	(256 * KIB)
 #define CHECK_SECONDS	600	/* of CPU time; a damaged file can make LMDB loop */
 #define CHECK_NAME	"paxos-kv: check"	/* argv[0] of the child that checks a file */
 
@@ -58,6 +57,7 @@ struct disk {
 	bool is_marked;		/* the same for the last settled one */
 	uint64_t total;		/* sum of the checksums in the file */
 	bool checking;		/* this is the child of disk_is_sound() */
+	disk_watcher watcher;
 };
 
 struct frozen {
@@ -140,6 +140,8 @@ static struct bytes verified(const struct disk *d, const struct label *label, co
 	const uint64_t sum = stored_sum(d, value);
 	const struct bytes record = { value->mv_data, value->mv_size - SUM_SIZE };
 
+	if (d->watcher)
+		d->watcher(d, 0);
 	if (checksum(label, record) != sum)
 		give_up(d, "a record has a wrong checksum");
 	return record;
@@ -345,6 +347,19 @@ void disk_close(struct disk *d)
 	mdb_txn_abort(d->txn);
 	env_put(d->env);
 	free(d);
+}
+
+void disk_watch(struct disk *d, disk_watcher watcher)
+{
+	d->watcher = watcher;
+}
+
+bool disk_is_overwritten(const struct disk *d)
+{
+	MDB_envinfo info;
+
+	must(d, mdb_env_info(d->env, &info));
+	return info.me_last_txnid != mdb_txn_id(d->txn);
 }
 
 void disk_renamed(struct disk *d, const char *path)
@@ -647,19 +662,6 @@ bool disk_is_frozen(const struct disk *d)
 	return env_is_shared(d->env);
 }
 
-/* @buffer must last until the file is closed. */
-static FILE *file_of(int fd, const char *mode, char buffer[FILE_BUFFER])
-{
-	const int copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
-	FILE *file = copy < 0 ? NULL : fdopen(copy, mode);
-
-	if (!file && copy >= 0)
-		close(copy);
-	if (file)
-		setvbuf(file, buffer, _IOFBF, FILE_BUFFER);
-	return file;
-}
-
 static bool save_record(const struct label *label, struct bytes record, void *file)
 {
 	uint8_t length[4];
@@ -671,18 +673,13 @@ static bool save_record(const struct label *label, struct bytes record, void *fi
 	return !ferror(file);
 }
 
-int disk_save(struct frozen *f, int fd)
+int disk_save(struct frozen *f, FILE *file)
 {
 	MDB_env *env = mdb_txn_env(f->txn);
-	char *buffer = allocate(FILE_BUFFER);
-	FILE *file = file_of(fd, "w", buffer);
-	bool saved = file && fwrite(SNAPSHOT_MAGIC, MAGIC_SIZE, 1, file) &&
+	bool saved = fwrite(SNAPSHOT_MAGIC, MAGIC_SIZE, 1, file) &&
 		     walk(f, label_of(LABEL_ALARM, 0, 0), save_record, file) &&
-		     fputc(0, file) != EOF;
+		     fputc(0, file) != EOF && !fflush(file);
 
-	if (file && fclose(file))
-		saved = false;
-	free(buffer);
 	buffer_free(&f->dead);
 	layers_drop(&f->edits, f->edits.count);
 	mdb_txn_abort(f->txn);
@@ -727,6 +724,8 @@ static const char *load_records(struct writing *w, FILE *file, struct buffer *re
 			return "it has an invalid record";
 		if (fread(buffer_reserve(record, length), 1, length, file) != length)
 			break;
+		if (w->disk->watcher && !w->disk->watcher(w->disk, length))
+			return strerror(ENOSPC);
 		write_edit(w, label, (struct bytes){ record->data, length });
 		last = label;
 		dirty += length + LABEL_MAX + SUM_SIZE;
@@ -739,27 +738,17 @@ static const char *load_records(struct writing *w, FILE *file, struct buffer *re
 	return ferror(file) ? strerror(errno) : "it ends too early";
 }
 
-const char *disk_load(struct disk *d, int fd)
+const char *disk_load(struct disk *d, FILE *file)
 {
-	char *buffer = allocate(FILE_BUFFER);
-	FILE *file = file_of(fd, "r", buffer);
 	struct buffer record = { NULL };
-	struct writing w;
-	const char *why;
+	struct writing w = write_begin(d);
+	const char *why = load_records(&w, file, &record);
 
-	if (!file) {
-		free(buffer);
-		return strerror(errno);
-	}
-	w = write_begin(d);
-	why = load_records(&w, file, &record);
 	if (why)
 		mdb_txn_abort(w.txn);
 	else
 		must(d, mdb_txn_commit(w.txn));
 	disk_settle(d);
 	buffer_free(&record);
-	fclose(file);
-	free(buffer);
 	return why;
 }

@@ -2,6 +2,8 @@
 #ifndef KV_DISK_H
 #define KV_DISK_H
 
+#include <stdio.h>
+
 #include "util/base.h"
 
 #define LABEL_MAX	16
@@ -104,9 +106,15 @@ bool disk_is_sound(const char *path);
 struct frozen *disk_freeze(struct disk *d, struct buffer dead);
 /* Until then, LMDB reuses no page that a commit frees. */
 bool disk_is_frozen(const struct disk *d);
-int disk_save(struct frozen *f, int fd);
+int disk_save(struct frozen *f, FILE *file);
 /* Fills an empty disk from a snapshot. Returns a text if the snapshot is not valid. */
-const char *disk_load(struct disk *d, int fd);
+const char *disk_load(struct disk *d, FILE *file);
+
+/* Gets the length of each record that a load adds, or 0 for one that is read. False = no room. */
+typedef bool (*disk_watcher)(const struct disk *d, size_t length);
+void disk_watch(struct disk *d, disk_watcher watcher);
+/* Has the file another commit than the last one that has settled? */
+bool disk_is_overwritten(const struct disk *d);
 
 static inline int place_compare(struct place a, struct place b)
 {

@@ -866,11 +866,10 @@ enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,
 	return log_follow(log, app, NULL, data);
 }
 
-enum paxosnl_status paxosnl_log_serve(struct paxosnl_log *log,
-				      const struct paxosnl_service *service, void *data)
+/* @app has the functions for streams, or none. */
+static enum paxosnl_status log_serve(struct paxosnl_log *log, const struct paxosnl_service *s,
+				     struct paxosnl_application app, void *data)
 {
-	const struct paxosnl_service *s = service;
-	struct paxosnl_application app;
 	size_t i;
 
 	if (s->size < sizeof(*s))
@@ -882,11 +881,30 @@ enum paxosnl_status paxosnl_log_serve(struct paxosnl_log *log,
 		return log_fail(log, EINVAL, "invalid name: expected 1 to 255 bytes");
 	if (s->instance > INT64_MAX || (s->hash && !s->instance))
 		return log_fail(log, EINVAL, "invalid instance: expected paxosnl_log_instance()");
-	if (!s->apply || (s->save && !s->load) || (s->freeze && !s->save))
+	if (!s->apply || (s->save && !s->load) || (s->freeze && !s->save && !app.save))
 		return log_fail(log, EINVAL,
 				"an application needs apply, save needs load, and freeze needs save");
-	app = (struct paxosnl_application){ .apply = s->apply, .topic = s->topic };
+	if (app.save && s->load)
+		return log_fail(log, EINVAL, "with streams, the structure must lack save and load");
+	app.apply = s->apply;
+	app.topic = s->topic;
 	return log_follow(log, &app, s, data);
+}
+
+enum paxosnl_status paxosnl_log_serve(struct paxosnl_log *log,
+				      const struct paxosnl_service *service, void *data)
+{
+	return log_serve(log, service, (struct paxosnl_application){ NULL }, data);
+}
+
+enum paxosnl_status paxosnl_log_serve_streams(struct paxosnl_log *log,
+					      const struct paxosnl_service *service,
+					      paxosnl_state_cb save, paxosnl_state_cb load,
+					      void *data)
+{
+	if (!save || !load)
+		return log_fail(log, EINVAL, "streams need both save and load");
+	return log_serve(log, service, (struct paxosnl_application){ NULL, save, load }, data);
 }
 
 uint64_t paxosnl_log_instance(const struct paxosnl_log *log)
@@ -911,7 +929,7 @@ enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instan
 
 	if (log_may_use(log))
 		return PAXOSNL_FAILED;
-	if (!r || !r->service.save)
+	if (!r || !reader_service_saves(r))
 		return log_fail(log, EINVAL, "the handle has no application that saves");
 	if (r->service.instance && !r->service.hash)
 		return log_fail(log, EINVAL, "durable positions need the hash of the state");
@@ -922,6 +940,7 @@ enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instan
 		return log_return(log, &log->last);
 	}
 	r->flushed.on = true;
+	r->flushed.withdrawn &= !instance;
 	r->loading = report_loading;
 	r->handle = log;
 	r->flushed.instance = MAX(r->flushed.instance, instance);
@@ -931,6 +950,15 @@ enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instan
 		log_arm(log);
 	}
 	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_withdraw(struct paxosnl_log *log)
+{
+	const enum paxosnl_status status = paxosnl_log_durable(log, 0);
+
+	if (!status)
+		flushed_withdraw(log->reader);
+	return status;
 }
 
 bool paxosnl_log_durable_due(const struct paxosnl_log *log)

@@ -33,7 +33,7 @@ bool flushed_is_due(const struct reader *r)
 	const struct flushed *f = &r->flushed;
 	const uint64_t instance = reader_instance(r);
 
-	return reader_is_durable(r) && !r->broken && instance > f->instance &&
+	return reader_is_durable(r) && !r->broken && !f->withdrawn && instance > f->instance &&
 	       (!f->instance || reader_fills(r, f->instance, instance, FLUSH_DUE) ||
 		flushed_is_urgent(r) || (!f->stored && f->instance < r->st.group.trim));
 }
@@ -64,7 +64,9 @@ int flushed_begin(struct reader *r)
 
 	if (f->begun || f->unsupported || flushed_pauses(f))
 		return 0;
-	rc = store_withdraw_durable(&r->st, MAX(f->instance, r->service.instance), &r->label);
+	rc = store_withdraw_durable(&r->st,
+				    f->withdrawn ? 0 : MAX(f->instance, r->service.instance),
+				    &r->label);
 	f->begun = !rc;
 	flushed_note(r, rc);
 	return r->broken;
@@ -111,13 +113,29 @@ void flushed_disown(struct reader *r)
 	r->flushed.on = false;
 }
 
+/* The next step tells the node, and saves the state. No earlier report may arrive after that. */
+void flushed_withdraw(struct reader *r)
+{
+	struct flushed *f = &r->flushed;
+
+	if (f->withdrawn)
+		return;
+	flushed_collect(r, true);
+	flushed_stall(r);
+	f->withdrawn = true;
+	f->begun = false;
+	f->instance = 0;
+	f->stored = 0;
+	r->saved = 0;
+}
+
 static void flushed_keep_running(struct reader *r)
 {
 	struct flushed *f = &r->flushed;
 	const uint64_t now = nl_now();
 	int rc;
 
-	if (now < f->running_at || r->unadmitted || !f->begun)
+	if (now < f->running_at || r->unadmitted || !f->begun || f->withdrawn)
 		return;
 	rc = store_keep_running(&r->st, &f->running);
 	f->running_at = now + (rc == -EOPNOTSUPP ? OLD_PAUSE : 1000 * READER_LOOK / 2);
@@ -154,7 +172,9 @@ int flushed_store(struct reader *r)
 	rc = flushed_collect(r, false);
 	if (rc || !flushed_may_store(r))
 		return rc;
+	/* A position that has reached the snapshot lets the next save take its room. */
 	if (f->stored && !flushed_is_urgent(r) &&
+	    (f->stored >= r->saved || f->instance < r->saved) &&
 	    (f->instance <= f->stored || !reader_fills(r, f->stored, f->instance, STORE_DUE)))
 		return 0;
 	if (r->saver && !saver_is_heeded(r->saver, &r->st))

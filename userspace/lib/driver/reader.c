@@ -26,6 +26,12 @@
 /* A busy reader looks at this interval, in microseconds, whether a member waits for a snapshot. */
 #define READER_LISTEN	20000
 
+/* Microseconds until a load without room is tried again, and the most for a save. */
+#define LOAD_PAUSE	3000000
+#define SAVE_PAUSE_MAX	30000000
+
+#define NO_ROOM_TO_LOAD	"the application has no room to load the snapshot"
+
 /* A program that has saved the first state waits this many ms for the group to learn of it. */
 #define SEED_TIMEOUT	2000
 
@@ -91,14 +97,14 @@ int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
 	return 0;
 }
 
-/* Make a new reader, whose application has only "apply" and a topic, work for a service. */
+/* Make a new reader, whose application has no "from", work for a service. */
 void reader_serve(struct reader *r, const struct paxosnl_service *service)
 {
 	snprintf(r->label.name, sizeof(r->label.name), "%s", service->name ? : "");
 	r->service = *service;
 	r->service.name = NULL;
 	r->service.topic = NULL;
-	r->app.from = service->instance || !service->load ? service->instance + 1 : 0;
+	r->app.from = service->instance || !reader_loads(r) ? service->instance + 1 : 0;
 }
 
 void reader_close(struct reader *r)
@@ -254,8 +260,21 @@ int reader_check_label(struct reader *r)
 	return r->label_checked ? 0 : rc;
 }
 
+struct load {
+	struct reader *reader;
+	int result;	/* of the application's function */
+};
+
+static int reader_load_cb(FILE *file, void *load)
+{
+	struct load *l = load;
+
+	l->result = l->reader->app.load(file, l->reader->data);
+	return l->result;
+}
+
 /* Replace the state and the sessions with those of @s. A service gets the spool of @s. */
-static int reader_replace(struct reader *r, struct snapshot *s)
+static int reader_replace(struct reader *r, struct snapshot *s, struct load *l)
 {
 	const int rc = snapshot_read_sessions(s, r->sessions);
 
@@ -266,10 +285,36 @@ static int reader_replace(struct reader *r, struct snapshot *s)
 	r->service.instance = 0;
 	r->app.from = s->instance + 1;
 	if (!r->service.load)
-		return snapshot_read_state(s, r->app.load, r->data);
+		return snapshot_read_state(s, reader_load_cb, l);
 	if (ftruncate(s->fd, (off_t)s->state))
 		return -errno;
 	return r->service.load(s->fd, r->data) ? -ECANCELED : 0;
+}
+
+/* A failed load from a stream has left the state as it was, so the reader goes back too. */
+static int reader_replace_or_stay(struct reader *r, struct snapshot *s, struct load *l)
+{
+	const uint64_t hash = r->hash, saved = r->saved, instance = r->service.instance;
+	struct paxosnl_sessions *old = r->sessions, *t;
+	const uint64_t from = r->app.from;
+	int rc;
+
+	if (paxosnl_sessions_open(&t, 1))
+		return -ENOMEM;
+	r->sessions = t;
+	rc = reader_replace(r, s, l);
+	/* The node is to record a failure of the application at the snapshot's instance. */
+	if (!l->result || (rc == -ECANCELED && l->result != -ENOSPC)) {
+		paxosnl_sessions_close(old);
+		return rc ? -ECANCELED : 0;
+	}
+	paxosnl_sessions_close(t);
+	r->sessions = old;
+	r->hash = hash;
+	r->saved = saved;
+	r->service.instance = instance;
+	r->app.from = from;
+	return rc;
 }
 
 static void reader_tell_loading(struct reader *r, bool advances)
@@ -289,25 +334,34 @@ static void reader_progress_cb(void *reader)
 
 /*
  * The host's service may end while it sends a snapshot. So get the whole snapshot before anything
- * is replaced. After most other errors the reader is broken.
+ * is replaced, unless the load can be repeated. After most other errors the reader is broken.
  */
 static int reader_load_state(struct reader *r, struct snapshot *s)
 {
 	int rc = store_check_label(&r->st, s, &r->label);
+	struct load l = { r, -1 };
 	struct snapshot copy = *s;
 
-	if (!rc && (r->service.load || s->remote)) {
+	if (!rc && reader_streams(r)) {
+		reader_tell_loading(r, false);
+		rc = reader_replace_or_stay(r, s, &l);
+		if (l.result == -ENOSPC) {
+			r->load_at = nl_now() + LOAD_PAUSE;
+			return nl_error(r->st.nl, -ENODATA, NO_ROOM_TO_LOAD);
+		}
+	} else if (!rc && (r->service.load || s->remote)) {
 		s->progress = reader_progress_cb;
 		s->data = r;
 		reader_tell_loading(r, true);
-		rc = spool_copy(r->st.dir, s, &copy);
+		rc = spool_copy(r->st.dir, reader_reserve(r, s->state), s, &copy);
 		reader_tell_loading(r, false);
 		if (rc && !s->error)
 			return spool_error(r->st.nl, rc);
 	}
 	if (s->remote && remote_is_away(rc))
 		return nl_error(r->st.nl, -ENODATA, "the service has not sent the whole snapshot");
-	rc = rc ? : reader_replace(r, &copy);
+	if (!rc && !reader_streams(r))
+		rc = reader_replace(r, &copy, &l);
 	if (copy.fd != s->fd)
 		close(copy.fd);
 	r->broken = rc && rc != -EMEDIUMTYPE ? store_unreadable(&r->st, s, rc) : rc;
@@ -358,6 +412,8 @@ static int reader_load(struct reader *r)
 					      reader_instance(r) + 1);
 		return r->broken ? : rc;
 	}
+	if (r->load_at && nl_now() < r->load_at)
+		return nl_error(r->st.nl, -ENODATA, NO_ROOM_TO_LOAD);
 	if (reader_pass(r))
 		return 0;
 	rc = reader_find(&r->st, r->sessions, &s);
@@ -414,8 +470,12 @@ static int reader_note_save(struct reader *r, uint64_t instance, int rc)
 	r->unsaved = rc == -EEXIST || rc == -ERANGE || waits ? 0 : rc;
 	if (r->unsaved)
 		r->checked_at = nl_now();
-	if (rc && (r->service.save || nl_mode(r->st.nl)->served))
+	if (rc && (r->service.size || nl_mode(r->st.nl)->served))
 		r->save_at = nl_now() + 1000 * READER_LOOK;
+	/* A state that turns out too large must not keep the disk busy and nearly full. */
+	if (rc == -ENOSPC && reader_is_durable(r))
+		r->save_at += MIN(4 * (nl_now() - r->saved_from), SAVE_PAUSE_MAX);
+	store_note_unsaved(&r->st, rc);
 	if (rc)
 		return rc;
 	r->saved = instance;
@@ -444,8 +504,9 @@ int reader_save(struct reader *r)
 		rc = nl_error(r->st.nl, -ENODATA, "the log has not reached the state's instance");
 	if (rc || r->saved == reader_instance(r))
 		return rc;
+	r->saved_from = nl_now();
 	r->saving = reader_is_durable(r) ? store_begin_saving(&r->st) : -1;
-	if (r->service.freeze || (r->service.save && reader_is_durable(r)))
+	if (r->service.freeze || reader_is_durable(r))
 		rc = saver_begin(&r->saver, r);
 	else if (r->service.save)
 		rc = reader_save_spool(r);
@@ -523,8 +584,10 @@ static bool reader_is_due(struct reader *r)
 	if (!reader_saves(r) || r->unsaved || r->saver || r->unadmitted || instance > g->prefix ||
 	    (r->save_at && nl_now() < r->save_at))
 		return false;
-	if (reader_is_durable(r))
+	if (reader_is_durable(r) && !r->flushed.withdrawn)
 		return reader_is_demanded(r);
+	if (r->flushed.withdrawn && r->saved < g->trim)
+		return instance >= g->trim;
 	return instance > r->saved && (!r->saved || reader_is_asked(r) ||
 				       reader_fills(r, r->saved, instance, SNAPSHOT_DUE));
 }

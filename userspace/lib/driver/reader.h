@@ -30,6 +30,7 @@ struct origin {
  * @on: the service has called paxosnl_log_durable()
  * @unsupported: the host's service is of a release without such positions
  * @begun: the node knows of no later position than the state has
+ * @withdrawn: see paxosnl_log_withdraw()
  * @instance: the last report
  * @stored: the last one that the node has stored, 0 = none
  * @stored_at: time of the last attempt to store one
@@ -42,6 +43,7 @@ struct flushed {
 	bool on;
 	bool unsupported;
 	bool begun;
+	bool withdrawn;
 	uint64_t instance;
 	uint64_t stored;
 	uint64_t stored_at;
@@ -86,6 +88,8 @@ struct lineage {
  * @handle: passed to @loading
  * @size: see paxosnl_log_set_size()
  * @save_at: the reader begins no save by itself before this time, in microseconds
+ * @saved_from: when the last save has begun
+ * @load_at: like @save_at, for a load that had no room
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
  * @label_checked: reader_check_label() has succeeded
@@ -123,6 +127,8 @@ struct reader {
 	void *handle;
 	uint64_t size;
 	uint64_t save_at;
+	uint64_t saved_from;
+	uint64_t load_at;
 	uint64_t target;
 	bool begun;
 	bool label_checked;
@@ -186,6 +192,23 @@ static inline bool reader_is_durable(const struct reader *r)
 	return r->flushed.on && !r->flushed.unsupported;
 }
 
+/* See paxosnl_log_serve_streams(). */
+static inline bool reader_streams(const struct reader *r)
+{
+	return r->service.size && r->app.save;
+}
+
+static inline bool reader_service_saves(const struct reader *r)
+{
+	return r->service.size && reader_saves(r);
+}
+
+/* Get the room that a temporary copy of a state of @size bytes must leave. */
+static inline uint64_t reader_reserve(const struct reader *r, uint64_t size)
+{
+	return r->flushed.on ? room_reserve(size, r->st.group.log_size) : 0;
+}
+
 /* Does the state of a service include entries that the reader has not read yet? */
 static inline bool reader_is_ahead(const struct reader *r)
 {
@@ -220,6 +243,7 @@ int lineage_check(struct reader *r);
 bool reader_fills(const struct reader *r, uint64_t from, uint64_t to, double fraction);
 bool flushed_is_due(const struct reader *r);
 int flushed_begin(struct reader *r);
+void flushed_withdraw(struct reader *r);
 void flushed_disown(struct reader *r);
 int flushed_store(struct reader *r);
 void flushed_stall(struct reader *r);

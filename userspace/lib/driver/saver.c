@@ -21,6 +21,10 @@
  * @sessions: copy of the reader's table, NULL = the saver writes a position
  * @label: the service's label
  * @save: the service's function
+ * @stream: replaces @save and @spool, see paxosnl_log_serve_streams(); NULL after its call
+ * @file: what @stream writes
+ * @to: where the bytes of @file go, NULL = the save has failed already
+ * @noted_at: when the thread has last told of its progress
  * @data: passed to @save
  * @spool: the file that @save writes
  * @durable: the service reports positions
@@ -32,6 +36,7 @@
  * @seen: the spool at that time
  * @error: the result, a negative errno with a text in the socket
  * @finished: the thread has set @error; atomic
+ * @buffer: SAVER_CHUNK bytes for @file
  */
 struct saver {
 	struct store st;
@@ -39,6 +44,10 @@ struct saver {
 	struct paxosnl_sessions *sessions;
 	struct label label;
 	paxosnl_file_cb save;
+	paxosnl_state_cb stream;
+	FILE *file;
+	FILE *to;
+	uint64_t noted_at;
 	void *data;
 	int spool;
 	bool durable;
@@ -50,22 +59,50 @@ struct saver {
 	struct stat seen;
 	int error;
 	bool finished;
+	char buffer[];
 };
+
+static void saver_advance(struct saver *s)
+{
+	if (!s->based || nl_now() - s->noted_at < 1000 * READER_LOOK)
+		return;
+	store_note_progress(&s->st);
+	s->noted_at = nl_now();
+}
+
+static ssize_t saver_pass(void *saver, const char *bytes, size_t length)
+{
+	struct saver *s = saver;
+
+	errno = ECANCELED;
+	if (!s->to || !fwrite(bytes, length, 1, s->to))
+		return 0;
+	saver_advance(s);
+	return (ssize_t)length;
+}
+
+static int saver_stream_cb(FILE *to, void *saver)
+{
+	struct saver *s = saver;
+	bool failed;
+
+	s->to = to;
+	failed = s->stream(s->file, s->data) || fflush(s->file) || ferror(s->file);
+	s->stream = NULL;
+	s->to = NULL;
+	return failed;
+}
 
 /* Like spool_save_cb(), and tell of the progress. */
 static int saver_copy_cb(FILE *to, void *saver)
 {
 	char *bytes = malloc(SAVER_CHUNK);
 	struct saver *s = saver;
-	uint64_t noted_at = 0;
 	ssize_t n = -1;
 	off_t at;
 
 	for (at = 0; bytes; at += n) {
-		if (nl_now() - noted_at >= 1000 * READER_LOOK) {
-			store_note_progress(&s->st);
-			noted_at = nl_now();
-		}
+		saver_advance(s);
 		n = TEMP_FAILURE_RETRY(pread(s->spool, bytes, SAVER_CHUNK, at));
 		if (n <= 0 || !fwrite(bytes, (size_t)n, 1, to))
 			break;
@@ -77,7 +114,7 @@ static int saver_copy_cb(FILE *to, void *saver)
 static int saver_write(struct saver *s, const struct fixed *f)
 {
 	uint8_t identity[sizeof(s->st.group.identity)];
-	int rc = spool_fill(s->spool, s->save, s->data);
+	int rc = s->file ? 0 : spool_fill(s->spool, s->save, s->data);
 
 	if (rc)
 		return spool_error(s->st.nl, rc);
@@ -89,6 +126,12 @@ static int saver_write(struct saver *s, const struct fixed *f)
 		rc = nl_error(s->st.nl, -EAGAIN, "the group got another identity during the save");
 	if (rc)
 		return rc;
+	if (s->file && !f)
+		return snapshot_save_table(&s->st, s->sessions, &s->label, saver_stream_cb, s);
+	if (s->file) {
+		rc = snapshot_save_frozen(&s->st, f, s->sessions, &s->label, saver_stream_cb, s);
+		return nl_mode(s->st.nl)->served && remote_is_away(rc) ? -EAGAIN : rc;
+	}
 	if (f)
 		rc = snapshot_save_frozen(&s->st, f, s->sessions, &s->label, saver_copy_cb, s);
 	/* If paxosd has restarted meanwhile, the log may still have the base. */
@@ -100,12 +143,18 @@ static int saver_write(struct saver *s, const struct fixed *f)
 /* paxosd of release 0.3 takes the base only after the state. */
 static int saver_save(struct saver *s)
 {
-	const bool based = s->durable && !store_fix_base(&s->st, s->instance, &s->label, &s->fixed);
+	int rc = s->durable ? store_fix_base(&s->st, s->instance, &s->label, &s->fixed) : 0;
+	const bool based = s->durable && !rc;
 
 	__atomic_store_n(&s->based, based, __ATOMIC_RELEASE);
-	if (based && s->pid)
-		store_note_progress(&s->st);
-	return saver_write(s, based ? &s->fixed : NULL);
+	if (s->pid)
+		saver_advance(s);
+	if (rc != -ENOSPC || !s->file)
+		rc = saver_write(s, based ? &s->fixed : NULL);
+	/* Only this call releases the frozen state. */
+	if (s->stream)
+		saver_stream_cb(NULL, s);
+	return rc;
 }
 
 static int saver_report(struct saver *s)
@@ -130,6 +179,8 @@ static void *saver_run(void *saver)
 
 static void saver_free(struct saver *s)
 {
+	if (s->file)
+		fclose(s->file);
 	if (s->spool >= 0)
 		close(s->spool);
 	store_end_saving(s->fixed.fd);
@@ -155,20 +206,36 @@ static void saver_start(struct saver *s)
 		saver_run(s);
 }
 
+static int saver_open_file(struct saver *s, const struct reader *r)
+{
+	if (!reader_streams(r)) {
+		s->spool = spool_open(r->st.dir);
+		if (s->spool < 0)
+			return s->spool;
+		return snapshot_check_room(s->spool, r->size, reader_reserve(r, r->size));
+	}
+	s->file = fopencookie(s, "w", (cookie_io_functions_t){ .write = saver_pass });
+	if (!s->file)
+		return -ENOMEM;
+	setvbuf(s->file, s->buffer, _IOFBF, SAVER_CHUNK);
+	s->stream = r->app.save;
+	return 0;
+}
+
 /*
  * Freeze the state of @r, and begin to save it. Without "freeze", the save has finished on return.
  * The text of an error is in the reader's socket.
  */
 int saver_begin(struct saver **sp, const struct reader *r)
 {
-	struct saver *s = malloc(sizeof(*s));
+	struct saver *s = malloc(sizeof(*s) + SAVER_CHUNK);
 	int rc;
 
 	if (!s)
 		return nl_error(r->st.nl, -ENOMEM, NULL);
 	*s = (struct saver){
 		.st = r->st, .label = r->label, .save = r->service.save, .data = r->data,
-		.spool = spool_open(r->st.dir), .checked_at = nl_now(),
+		.spool = -1, .checked_at = nl_now(),
 		.instance = reader_instance(r), .durable = reader_is_durable(r), .fixed.fd = -1,
 	};
 	s->st.nl = NULL;
@@ -176,8 +243,10 @@ int saver_begin(struct saver **sp, const struct reader *r)
 	if (rc) {
 		nl_errorf(r->st.nl, rc, "cannot begin to save a snapshot: %s", strerror(-rc));
 	} else {
-		rc = s->spool < 0 ? s->spool : 0;
-		if (!rc && r->service.freeze)
+		rc = saver_open_file(s, r);
+		if (!rc && r->service.freeze && s->file)
+			rc = r->service.freeze(-1, r->data) ? -ECANCELED : 0;
+		else if (!rc && r->service.freeze)
 			rc = spool_fill(s->spool, r->service.freeze, r->data);
 		rc = rc ? spool_error(r->st.nl, rc) : 0;
 	}
@@ -224,7 +293,7 @@ static void saver_watch_spool(struct saver *s, const struct store *st)
 {
 	struct stat now;
 
-	if (!s->durable || fstat(s->spool, &now))
+	if (!s->durable || s->file || fstat(s->spool, &now))
 		return;
 	if (now.st_size != s->seen.st_size || now.st_blocks != s->seen.st_blocks ||
 	    now.st_mtime != s->seen.st_mtime)

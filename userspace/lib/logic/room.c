@@ -6,14 +6,18 @@
 
 #define ROOM_STORE_MAX	(64 * 1024 * 1024)
 
-/*
- * Get the free bytes that are missing for writing @bytes more, 0 = they fit. A store flushes after
- * each eighth of the log, so half of the log lasts until the writer has looked again.
- */
+/* A store flushes after each eighth of the log, so half of it lasts until a writer looks again. */
+uint64_t room_reserve(uint64_t store, uint64_t log_size)
+{
+	const uint64_t flushes = MIN(log_size / 2, ROOM_STORE_MAX);
+
+	return ROOM_SMALL_FILES + MIN(store, flushes);
+}
+
+/* Get the free bytes that are missing for writing @bytes more, 0 = they fit. */
 uint64_t room_lacking(const struct room *r, uint64_t bytes)
 {
-	const uint64_t flushes = MIN(r->log_size / 2, ROOM_STORE_MAX);
-	const uint64_t reserve = ROOM_SMALL_FILES + MIN(r->store, flushes);
+	const uint64_t reserve = room_reserve(r->store, r->log_size);
 	const uint64_t needed = MIN(bytes, UINT64_MAX - reserve) + reserve;
 
 	return needed - MIN(needed, r->free);

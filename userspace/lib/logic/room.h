@@ -14,6 +14,7 @@ struct room {
 	uint64_t log_size;
 };
 
+uint64_t room_reserve(uint64_t store, uint64_t log_size);
 uint64_t room_lacking(const struct room *r, uint64_t bytes);
 
 #endif /* PAXOSNL_ROOM_H */

@@ -156,7 +156,9 @@ int store_fix_base(struct store *st, uint64_t instance, const struct label *labe
 	}
 	activity_write_progress(st, 0);
 	f->fd = activity_lock(st, "saving", instance);
-	return f->fd < 0 ? f->fd : base_get(st->nl, st->name, instance, &f->base);
+	if (f->fd < 0)
+		return f->fd;
+	return base_get(st->nl, st->name, instance, &f->base) ? : store_make_room(st);
 }
 
 /* Get the lowest locked instance whose following entries the log has, 0 = none. */
@@ -208,6 +210,12 @@ uint64_t store_progress_time(const struct store *st)
 	if (store_saving_from(st))
 		return activity_read_progress(st);
 	return activity_is_flocked(st) ? store_vitals(st).alive_at : 0;
+}
+
+/* Is a state of this node on its way to a member? */
+bool store_is_sending(const struct store *st)
+{
+	return activity_lowest(st, "needed", 0);
 }
 
 /*

@@ -482,7 +482,8 @@ int store_save(struct store *st, const struct paxosnl_sessions *t, const struct 
 	fd = store_begin(st, instance, save, label, &lock);
 	if (fd < 0)
 		return fd;
-	return store_end(st, fd, lock, snapshot_write(fd, &base, t, label, save, data));
+	return store_end(st, fd, lock, snapshot_write_leaving(fd, store_reserve(st), &base, t,
+							      label, save, data));
 }
 
 /* Like store_save(), but lock the store only for the rename, so that positions and trims go on. */
@@ -501,7 +502,8 @@ int store_save_beside(struct store *st, const struct paxos_base *base,
 		return lock;
 	unlink(store_path(st, "received", path));
 	s.fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
-	rc = s.fd < 0 ? -errno : snapshot_write(s.fd, base, t, label, save, data);
+	rc = s.fd < 0 ? -errno :
+	     snapshot_write_leaving(s.fd, store_reserve(st), base, t, label, save, data);
 	rc = rc ? : snapshot_open(&s, s.fd);
 	rc = rc ? store_error(st, rc, "write", "received") :
 		  store_update(st) ? : store_commit_as(st, "received", &s, label);

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "snapshot.h"
@@ -64,6 +65,7 @@ _Static_assert(sizeof(struct record) == sizeof(struct claim_record), "it counts 
  * @at: offset of the next byte
  * @end: for reading: offset where the stream ends
  * @loaded: for reading: 1 more than the number of the block that is in @block, 0 = no block
+ * @reserve: for writing: see snapshot_check_room()
  * @block: the bytes of the present block
  */
 struct stream {
@@ -71,6 +73,7 @@ struct stream {
 	uint64_t at;
 	uint64_t end;
 	uint64_t loaded;
+	uint64_t reserve;
 	uint8_t block[SNAPSHOT_BLOCK];
 };
 
@@ -93,6 +96,16 @@ int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at)
 			return -errno;
 	}
 	return 0;
+}
+
+/* Returns -ENOSPC if @bytes more would leave less than @reserve free. 0 reserves nothing. */
+int snapshot_check_room(int fd, uint64_t bytes, uint64_t reserve)
+{
+	struct statvfs fs;
+
+	if (!reserve || fstatvfs(fd, &fs) || !fs.f_blocks)
+		return 0;
+	return (uint64_t)fs.f_bavail * fs.f_frsize < bytes + reserve ? -ENOSPC : 0;
 }
 
 /* Keep the disk busy, but let it owe so little that the journal's writes are not delayed. */
@@ -146,7 +159,8 @@ static int stream_end_block(struct stream *w, size_t length)
 	uint8_t sum[SNAPSHOT_SUM];
 
 	snapshot_sum(sum, w->block, length);
-	return snapshot_write_block(w->s->fd, w->block, length, block) ? :
+	return snapshot_check_room(w->s->fd, length, w->reserve) ? :
+	       snapshot_write_block(w->s->fd, w->block, length, block) ? :
 	       index_append(w->s, sum, sizeof(sum));
 }
 
@@ -187,6 +201,21 @@ static ssize_t stream_read(void *cookie, char *bytes, size_t length)
 	return (ssize_t)n;
 }
 
+/* A stream that is written has no end, and cannot seek. */
+static int stream_seek(void *cookie, off64_t *offset, int whence)
+{
+	struct stream *r = cookie;
+	const uint64_t from = whence == SEEK_SET ? 0 : whence == SEEK_CUR ? r->at : r->end;
+
+	if (!r->end || from + (uint64_t)*offset > r->end) {
+		errno = r->end ? EINVAL : ESPIPE;
+		return -1;
+	}
+	r->at = from + (uint64_t)*offset;
+	*offset = (off64_t)r->at;
+	return 0;
+}
+
 /*
  * Wrap the stream in a FILE, and pass the FILE to a callback. If reading or writing fails, return
  * that error even if the callback has ignored it.
@@ -194,7 +223,7 @@ static ssize_t stream_read(void *cookie, char *bytes, size_t length)
 static int stream_call(struct stream *stream, const char *mode, paxosnl_state_cb cb, void *data)
 {
 	FILE *file = fopencookie(stream, mode,
-				 (cookie_io_functions_t){ stream_read, stream_write });
+				 (cookie_io_functions_t){ stream_read, stream_write, stream_seek });
 	int rc;
 
 	if (!file)
@@ -296,6 +325,14 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
 		   const struct label *label, paxosnl_state_cb save, void *data)
 {
+	return snapshot_write_leaving(fd, 0, base, t, label, save, data);
+}
+
+/* Like snapshot_write(), but give up before the disk has less than @reserve bytes free. */
+int snapshot_write_leaving(int fd, uint64_t reserve, const struct paxos_base *base,
+			   const struct paxosnl_sessions *t, const struct label *label,
+			   paxosnl_state_cb save, void *data)
+{
 	struct snapshot_trailer trailer = {
 		.base = *base,
 		.instance = htobe64(paxosnl_sessions_next(t) - 1),
@@ -310,6 +347,7 @@ int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_s
 		return -ENOMEM;
 	memcpy(trailer.magic, SNAPSHOT_MAGIC, sizeof(trailer.magic));
 	w->s = &s;
+	w->reserve = reserve;
 	rc = (save ? stream_call(w, "w", save, data) : 0) ? :
 	     snapshot_write_rest(w, &trailer, t, label);
 	free(s.index);

@@ -103,6 +103,10 @@ struct snapshot {
 
 int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
 		   const struct label *label, paxosnl_state_cb save, void *data);
+int snapshot_write_leaving(int fd, uint64_t reserve, const struct paxos_base *base,
+			   const struct paxosnl_sessions *t, const struct label *label,
+			   paxosnl_state_cb save, void *data);
+int snapshot_check_room(int fd, uint64_t bytes, uint64_t reserve);
 int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
 int snapshot_write_block(int fd, const void *bytes, size_t length, uint64_t block);
 int snapshot_parse(struct snapshot *s);
@@ -126,7 +130,7 @@ int spool_open(const char *dir);
 int spool_error(struct paxosnl *nl, int error);
 int spool_fill(int fd, paxosnl_file_cb cb, void *data);
 int spool_save_cb(FILE *to, void *fd);
-int spool_copy(const char *dir, struct snapshot *s, struct snapshot *copy);
+int spool_copy(const char *dir, uint64_t reserve, struct snapshot *s, struct snapshot *copy);
 
 /* base.c: requests to the kernel */
 
@@ -234,6 +238,7 @@ void store_note_progress(const struct store *st);
 uint64_t store_save_advances(const struct store *st);
 bool store_save_hangs(const struct store *st);
 uint64_t store_progress_time(const struct store *st);
+bool store_is_sending(const struct store *st);
 int store_keep_after(struct store *st, uint64_t instance, bool needed);
 uint64_t store_kept(const struct store *st, bool *needed);
 void store_heed_saves(int lock);
@@ -259,6 +264,8 @@ bool store_needs_answers(const struct store *st);
 void store_ask_save(const struct store *st);
 bool store_save_is_asked(const struct store *st);
 bool store_state_is_wanted(const struct store *st);
+void store_note_unsaved(const struct store *st, int error);
+uint64_t store_room_tried(const struct store *st);
 bool store_save_is_overdue(struct store *st);
 void store_note_need(const struct store *st);
 bool store_is_needed(const struct store *st);
@@ -285,6 +292,10 @@ uint64_t store_snapshot_size(const struct store *st);
 uint64_t store_state_size(const struct store *st);
 struct room store_room(const struct store *st);
 uint64_t store_lacks_room(const struct store *st, uint64_t bytes);
+uint64_t store_reserve(const struct store *st);
+uint64_t store_save_lacks(const struct store *st);
+bool store_save_is_blocked(const struct store *st);
+int store_make_room(struct store *st);
 
 /* view.c */
 

@@ -63,7 +63,7 @@ int spool_save_cb(FILE *to, void *fd)
  * Verify @s, and copy it into a new spool, which thus begins with the state. After success, @copy
  * reads from the spool, and shares the index of @s. If the snapshot is at fault, @s->error is set.
  */
-int spool_copy(const char *dir, struct snapshot *s, struct snapshot *copy)
+int spool_copy(const char *dir, uint64_t reserve, struct snapshot *s, struct snapshot *copy)
 {
 	const int fd = spool_open(dir);
 	int rc;
@@ -71,7 +71,9 @@ int spool_copy(const char *dir, struct snapshot *s, struct snapshot *copy)
 	if (fd < 0)
 		return fd;
 	/* The caller tries again and again, so notice a full disk before the work. */
-	if (fallocate(fd, 0, 0, (off_t)s->body) && (errno == ENOSPC || errno == EDQUOT))
+	if (snapshot_check_room(fd, s->body, reserve))
+		rc = -ENOSPC;
+	else if (fallocate(fd, 0, 0, (off_t)s->body) && (errno == ENOSPC || errno == EDQUOT))
 		rc = -errno;
 	else
 		rc = snapshot_copy(s, fd);

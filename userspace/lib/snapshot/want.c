@@ -28,6 +28,13 @@ struct wanted {
 	uint64_t last;
 };
 
+/* From release 0.5 on, the file goes on with the saves that have failed since it was made. */
+struct unsaved {
+	struct wanted wanted;
+	uint64_t count;
+	uint64_t room;	/* free bytes that were too few for the last one, 0 = another error */
+};
+
 /*
  * The file "application" names its group, because a later group may get the same directory. A
  * recovery changes the identity and a lost state the incarnation, but only a new group has neither.
@@ -116,12 +123,56 @@ bool store_state_is_wanted(const struct store *st)
 	return want_is_recent(st, &w);
 }
 
-/* Does a member keep asking for a snapshot that no application saves? */
+static struct unsaved want_read_unsaved(const struct store *st)
+{
+	struct unsaved u;
+
+	return want_read(st, "wanted", &u, sizeof(u)) ? u : (struct unsaved){ .count = 0 };
+}
+
+/* Record the result of a save. Through the socket, the service does that. */
+void store_note_unsaved(const struct store *st, int error)
+{
+	struct unsaved u;
+	char path[PATH_MAX];
+	int fd;
+
+	if (!error || error == -EAGAIN || error == -EEXIST || error == -ERANGE ||
+	    nl_mode(st->nl)->served)
+		return;
+	/* That shows without a record, and ends as soon as there is room. */
+	if (error == -ENOSPC && store_lacks_room(st, store_state_size(st)))
+		return;
+	fd = open(store_path(st, "wanted", path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	if (fd < 0)
+		return;
+	u = want_read_unsaved(st);
+	u.count++;
+	u.room = error == -ENOSPC ? store_room(st).free : 0;
+	if (u.room == UINT64_MAX)
+		u.room = 0;
+	snapshot_write_at(fd, (char *)&u + sizeof(u.wanted), sizeof(u) - sizeof(u.wanted),
+			  sizeof(u.wanted));
+	close(fd);
+}
+
+/* See &unsaved.room. */
+uint64_t store_room_tried(const struct store *st)
+{
+	return want_read_unsaved(st).room;
+}
+
+/* Does a member wait for a snapshot that no application saves? It does not ask during a save. */
 bool store_save_is_overdue(struct store *st)
 {
+	const bool fails = want_read_unsaved(st).count > 1;
 	struct wanted w;
 
-	return want_is_recent(st, &w) && w.last - w.first >= ASK_OVERDUE && !store_is_saving(st);
+	if (store_save_is_blocked(st))
+		return true;
+	if (!want_is_recent(st, &w))
+		return fails && store_is_saving(st);
+	return fails || (w.last - w.first >= ASK_OVERDUE && !store_is_saving(st));
 }
 
 /* For a while, let no trim by a durable position pass the snapshot, which is needed. */

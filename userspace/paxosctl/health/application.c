@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The health that applications report themselves, see paxosnl_log_report(). */
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <string.h>
 
@@ -47,8 +48,12 @@ void check_applications(struct health *h)
 {
 	static struct condition all[CONDITIONS_MAX];
 	const uint64_t end = now_ms() + ATTACH_MS;
+	const uint64_t hung = store_hung_for(&h->st);
 	int count, i;
 
+	if (hung)
+		found_fault(h, IS_HUNG, 0, "the application or its disk has hung for %" PRIu64 " s",
+			    hung / 1000000);
 	while (!(count = store_find_conditions(&h->st, all)) && kv_is_expected(h)) {
 		if (now_ms() >= end)
 			return found_fault(h, IS_KV_DOWN, 0,

@@ -119,6 +119,8 @@ static const struct {
 		"see the value with \"paxosctl log show %g from N to N\", correct the application, and start it on this host; if it is to stay down here, delete %d/failed",
 	},
 	[IS_REPORTED] = { "application-fault", "see the output of that application" },
+	[IS_HUNG] = { "application-hangs",
+		"see \"dmesg\" for a disk that hangs; if there is none, restart the application" },
 	[IS_ALARM] = { "application-alarm", "see the output of that application" },
 	[IS_NO_SESSIONS] = { "no-sessions",
 		"start a host that has a snapshot, and wait; if there is none, stop all clients and run \"paxosctl snapshot save %g force\"",

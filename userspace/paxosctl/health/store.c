@@ -205,7 +205,7 @@ static void check_demand(struct health *h)
 {
 	char service[PAXOSNL_NAME_MAX + 1];
 
-	if (!store_save_is_overdue(&h->st))
+	if (!store_save_is_overdue(&h->st) || store_save_is_blocked(&h->st))
 		return;
 	if (demand_is_possible(&h->st, service))
 		found_fault(h, IS_STALLED, 0,

@@ -200,6 +200,7 @@ static int answer_find(struct peer *p)
 /* Receive the pieces of a state into @stream, or if that is NULL, into the file @to. */
 static int peer_receive_state(struct peer *p, FILE *stream, int to, uint64_t limit)
 {
+	const uint64_t reserve = store_reserve(&p->st);
 	uint64_t size = 0;
 	uint32_t length;
 	int rc;
@@ -215,7 +216,8 @@ static int peer_receive_state(struct peer *p, FILE *stream, int to, uint64_t lim
 		if (!rc && stream)
 			rc = fwrite(block, length, 1, stream) ? 0 : -errno;
 		else if (!rc)
-			rc = snapshot_write_at(to, block, length, size);
+			rc = snapshot_check_room(to, length, reserve) ? :
+			     snapshot_write_at(to, block, length, size);
 		if (rc)
 			break;
 		size += length;
@@ -273,6 +275,7 @@ static int answer_save(struct peer *p)
 	/* The peer may save again as soon as it has the reply. */
 	close(file);
 	close(lock);
+	store_note_unsaved(&p->st, rc);
 	if (!rc)
 		peer_accept(p, 0);
 	return rc;
@@ -316,6 +319,7 @@ static int answer_save_frozen(struct peer *p)
 	if (!rc && peer_accept(p, 0))
 		TEMP_FAILURE_RETRY(poll(&(struct pollfd){ p->fd, POLLIN }, 1, -1));
 	rc = rc ? : peer_look(p) ? : snapshot_save_frozen(&p->st, &f, t, &label, arrival_cb, &a);
+	store_note_unsaved(&p->st, rc);
 	store_end_saving(f.fd);
 	paxosnl_sessions_close(t);
 	if (!rc)

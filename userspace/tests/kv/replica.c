@@ -56,11 +56,28 @@ void replica_reopen(struct replica *r)
 	r->last.instance = at.instance;
 }
 
+int save_to_fd(struct frozen *f, int fd)
+{
+	FILE *file = fdopen(dup(fd), "w");
+	const int rc = disk_save(f, file);
+
+	return fclose(file) ? : rc;
+}
+
+const char *load_from_fd(struct disk *d, int fd)
+{
+	FILE *file = fdopen(dup(fd), "r");
+	const char *why = disk_load(d, file);
+
+	fclose(file);
+	return why;
+}
+
 int replica_save(struct replica *r)
 {
 	const int fd = memfd_create("snapshot", 0);
 
-	if (disk_save(store_freeze(r->store), fd) || lseek(fd, 0, SEEK_SET))
+	if (save_to_fd(store_freeze(r->store), fd) || lseek(fd, 0, SEEK_SET))
 		die(EXIT_FAILED, "cannot save: %m");
 	return fd;
 }
@@ -75,7 +92,7 @@ void replica_reload(struct replica *r)
 	store_close(r->store);
 	unlink(r->path);
 	d = disk_open(r->path, &none);
-	why = disk_load(d, fd);
+	why = load_from_fd(d, fd);
 	if (why)
 		die(EXIT_FAILED, "cannot load: %s", why);
 	close(fd);

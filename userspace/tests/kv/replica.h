@@ -20,6 +20,9 @@ void replicas_close(void);
 void replica_commit(struct replica *r);
 /* Like a crash and a start: the changes since the last commit are lost. */
 void replica_reopen(struct replica *r);
+/* Like disk_save() and disk_load(). */
+int save_to_fd(struct frozen *f, int fd);
+const char *load_from_fd(struct disk *d, int fd);
 /* Commits, and returns a descriptor of the snapshot. */
 int replica_save(struct replica *r);
 /* Replaces the store by one that is loaded from its snapshot. */

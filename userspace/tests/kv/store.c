@@ -296,7 +296,7 @@ static void e8_a_short_snapshot_is_refused(void)
 	fd = replica_save(r);
 	for (length = lseek(fd, 0, SEEK_END) - 1; length >= 0; length--) {
 		check(!ftruncate(fd, length) && !lseek(fd, 0, SEEK_SET));
-		check(disk_load(empty->store->disk, fd));
+		check(load_from_fd(empty->store->disk, fd));
 		replica_reopen(empty);
 	}
 	close(fd);
@@ -530,10 +530,10 @@ static void e17_a_commit_has_only_what_was_sealed(void)
 		}
 		check(disk_unflushed(d) && replicas_agree(r, whole));
 	}
-	check(!disk_save(frozen, fd) && !lseek(fd, 0, SEEK_SET));
+	check(!save_to_fd(frozen, fd) && !lseek(fd, 0, SEEK_SET));
 	store_close(loaded->store);
 	d = disk_open(loaded->path, &at);
-	check(!disk_load(d, fd) && !close(fd));
+	check(!load_from_fd(d, fd) && !close(fd));
 	loaded->store = store_open(d);
 	check(replicas_agree(loaded, sealed) && disk_is_sound(r->path));
 	store_close(r->store);
@@ -552,10 +552,10 @@ static void e8_a_large_snapshot_is_loaded_in_several_commits(void)
 
 	for (i = 0; i < 400; i++)
 		disk_put(r->store->disk, label_of(LABEL_CHANGE, i, 0), record);
-	check(!disk_save(disk_freeze(r->store->disk, (struct buffer){ NULL }), fd));
+	check(!save_to_fd(disk_freeze(r->store->disk, (struct buffer){ NULL }), fd));
 	check(!lseek(fd, 0, SEEK_SET));
 	steps = 0;
-	check(!disk_load(d, fd) && !close(fd) && !disk_unflushed(d));
+	check(!load_from_fd(d, fd) && !close(fd) && !disk_unflushed(d));
 	check(steps == 4 && flushes == before + 1);
 	for (i = 0; i < 400; i++)
 		check(!bytes_compare(disk_get(d, label_of(LABEL_CHANGE, i, 0)), record));
@@ -946,7 +946,7 @@ static void e7_a_compaction_waits_for_a_snapshot(void)
 	for (i = 0; i < 5; i++)
 		replica_commit(r);
 	check(!store_can_purge(r->store) && disk_size(r->store->disk) < size + 2 * MIB);
-	check(!disk_save(frozen, fd) && !close(fd) && store_can_purge(r->store));
+	check(!save_to_fd(frozen, fd) && !close(fd) && store_can_purge(r->store));
 }
 
 static void e7_a_copy_of_the_file_follows_a_compaction(void)
