@@ -800,6 +800,22 @@ def common_name_counts_as_it_is_written():
             assert "quota" in server.tool(*line)
 
 
+def escaped_name_counts_unless_the_written_one_has_a_user():
+    with Group(1, start=False) as group:
+        home, server = pathlib.Path(group.dir.name), group[1]
+        url, trust = f"https://127.0.0.1:{next(ports)}", ["--ca", home / "ca.pem"]
+        issue(home, "ca", "/CN=ca")
+        server.start("--listen", url, *trust, *issue(home, "server", "/CN=a", "ca", more=LOCAL))
+        root = enable(server)
+        root.call("UserAdd", name=r"Doe\, Jo", options={"no_password": True})
+        root.call("UserGrantRole", user=r"Doe\, Jo", role="root")
+        client = "--endpoint", url, *trust, *issue(home, "a", "/CN=Doe, Jo", "ca")
+        server.tool("--set", "history=77", *client)
+        assert "history 77" in server.tool("--show", *client)
+        root.call("UserAdd", name="Doe, Jo", options={"no_password": True})
+        assert DENIED[1] in server.tool("--show", *client, status=2)
+
+
 def each_authority_of_one_name_is_tried():
     with Group(1, start=False) as group:
         home, server = pathlib.Path(group.dir.name), group[1]
@@ -957,6 +973,7 @@ def import_of_a_file_keeps_passwords_and_no_token():
 ktap.run([function for name, function in list(globals().items())
           if name[0] == "u" and name[1].isdigit()] +
          [certificate_names_its_user, common_name_counts_as_it_is_written,
+          escaped_name_counts_unless_the_written_one_has_a_user,
           each_authority_of_one_name_is_tried, password_file_may_have_a_bom_and_crlf,
           commands_take_a_login, commands_of_the_guide_work,
           import_copies_the_accounts_of_etcd, import_of_a_file_keeps_passwords_and_no_token])

@@ -160,6 +160,7 @@ static void call_free(struct call *c)
 {
 	free(c->identity.token);
 	free(c->identity.name);
+	free(c->identity.escaped);
 	free(c);
 }
 

@@ -33,6 +33,7 @@ struct token_life {
 struct identity {
 	char *token;		/* NULL = it has none */
 	char *name;		/* from a valid token, or else from the certificate */
+	char *escaped;		/* the certificate's name in release 0.4, NULL = the same */
 	uint64_t stamp;		/* of the token, 0 = it has not been found valid */
 	uint64_t cluster;
 	struct token_life life;

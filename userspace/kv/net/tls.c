@@ -31,7 +31,7 @@ struct tls {
 	gnutls_session_t session;
 	struct credentials *credentials;
 	struct buffer *out;
-	char *peer_name;
+	char *peer_name, *escaped_name;
 	gnutls_typed_vdata_st expected;	/* the purpose or the host of the peer's certificate */
 	unsigned int faults;		/* of that certificate */
 	int fd;
@@ -329,6 +329,7 @@ void tls_close(struct tls *t)
 	gnutls_deinit(t->session);
 	credentials_put(t->credentials);
 	free(t->peer_name);
+	free(t->escaped_name);
 	free(t);
 }
 
@@ -388,23 +389,23 @@ static char *name_of_der(char *der, size_t size)
 }
 
 /* As in Go, the last common name counts. */
-static char *common_name(gnutls_x509_crt_t cert)
+static char *common_name(gnutls_x509_crt_t cert, bool raw)
 {
-	char der[1024], *last = NULL;
+	char name[1024], *last = NULL;
 	unsigned int i;
 	size_t size;
 	int rc;
 
 	for (i = 0;; i++) {
-		size = sizeof(der);
-		rc = gnutls_x509_crt_get_dn_by_oid(cert, GNUTLS_OID_X520_COMMON_NAME, i, true, der,
+		size = sizeof(name);
+		rc = gnutls_x509_crt_get_dn_by_oid(cert, GNUTLS_OID_X520_COMMON_NAME, i, raw, name,
 						   &size);
 		if (rc == GNUTLS_E_REQUESTED_DATA_NOT_AVAILABLE)
 			return last;
 		free(last);
 		if (rc < 0)
 			return NULL;
-		last = name_of_der(der, size);
+		last = raw ? name_of_der(name, size) : name_of(name, size);
 	}
 }
 
@@ -416,14 +417,18 @@ static void read_peer_name(struct tls *t)
 
 	if (!length || gnutls_x509_crt_init(&cert))
 		return;
-	if (!gnutls_x509_crt_import(cert, chain, GNUTLS_X509_FMT_DER))
-		t->peer_name = common_name(cert);
+	if (!gnutls_x509_crt_import(cert, chain, GNUTLS_X509_FMT_DER)) {
+		t->peer_name = common_name(cert, true);
+		t->escaped_name = common_name(cert, false);
+	}
 	gnutls_x509_crt_deinit(cert);
 }
 
-const char *tls_peer_name(const struct tls *t)
+const char *tls_peer_name(const struct tls *t, bool escaped)
 {
-	return t ? t->peer_name : NULL;
+	if (!t)
+		return NULL;
+	return escaped ? t->escaped_name : t->peer_name;
 }
 
 static int establish(struct tls *t)

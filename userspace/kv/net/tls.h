@@ -27,7 +27,7 @@ ssize_t tls_read(struct tls *t, void *to, size_t room);
 int tls_write(struct tls *t, struct buffer *plain);
 void tls_goodbye(struct tls *t);
 /* The common name in the verified certificate of a client, or NULL. @t may be NULL. */
-const char *tls_peer_name(const struct tls *t);
+const char *tls_peer_name(const struct tls *t, bool escaped);
 /* The session has failed, and not only because the connection has ended. */
 bool tls_has_refused(const struct tls *t);
 /* Returns a text from malloc(). */

@@ -14,12 +14,27 @@ static void verify(struct call *call)
 		token_verify(id, call->lane == LANE_RENEWAL);
 }
 
+static const char *certified_name(const struct call *call, bool escaped)
+{
+	const char *name = call->identity.token ? NULL : tls_peer_name(call->conn->tls, escaped);
+
+	return name && strlen(name) <= NAME_LONGEST ? name : NULL;
+}
+
+static bool is_user(const char *name)
+{
+	return server.store && account_find(&server.store->logins.users, name);
+}
+
 void caller_begin(struct call *call, enum guard guard)
 {
-	const char *name = call->identity.token ? NULL : tls_peer_name(call->conn->tls);
+	const char *escaped = certified_name(call, true);
+	const char *name = certified_name(call, false) ? : escaped;
 
-	if (name && strlen(name) <= NAME_LONGEST)
+	if (name)
 		call->identity.name = text_of("%s", name);
+	if (escaped && strcmp(name, escaped))
+		call->identity.escaped = text_of("%s", escaped);
 	call->identity.guard = call->conn->guarded ? guard : GUARD_NONE;
 }
 
@@ -38,6 +53,9 @@ Kv__Caller *caller_of(struct call *call, Kv__Caller *caller)
 	verify(call);
 	kv__caller__init(caller);
 	caller->name = id->name ? : caller->name;
+	/* Release 0.4 finds the user of a certificate only under the escaped name. */
+	if (id->escaped && !is_user(id->name) && is_user(id->escaped))
+		caller->name = id->escaped;
 	caller->cluster = id->cluster;
 	/* No user has the empty name, so a stamp makes that an invalid token. */
 	caller->stamp = id->name ? id->stamp : 1;
@@ -48,6 +66,8 @@ bool caller_may_be_ahead(struct call *call)
 {
 	struct identity *id = &call->identity;
 
+	if (id->escaped)
+		return !server.serving && !call->barrier;
 	verify(call);
 	return id->token && !id->stamp && !call->barrier && token_is_well_formed(id->token);
 }
