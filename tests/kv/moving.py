@@ -179,6 +179,24 @@ def bad_file_of_etcd_changes_nothing():
         assert '"bob" needs a new password' in tool(group[1], "--import", path)
 
 
+def role_beyond_the_limits_changes_nothing():
+    with etcd_of() as etcd, Group(1) as group:
+        close(etcd).call("RoleGrantPermission", name="app", perm={"key": b"k" * 2**20})
+        path = save(etcd, group, "--user=root:secret")
+        assert "beyond the limits" in tool(group[1], "--import", path, status=1)
+        assert "beyond the limits" in output(["paxos-kv", "--check", path], 1)
+        assert put(group[1]) == 2
+
+
+def u7_empty_password_of_etcd_lets_nobody_in():
+    for program in RELEASES:
+        with etcd_of(program) as etcd, Group(1) as group:
+            close(etcd).call("UserAdd", name="blank")
+            said = tool(group[1], "--import", save(etcd, group, "--user=root:secret"))
+            refuses(3, None, login, group[1], "blank", "")
+            assert re.findall(r'"(\w+)" needs a new', said) == ["blank"], said
+
+
 def export_copies_all_and_closes_etcd():
     with Group(1) as group:
         fill(group[1])
@@ -316,6 +334,7 @@ def way_back_of_the_manual_keeps_the_revision_from_falling():
 
 ktap.run([e14_each_file_brings_its_settings_and_short_revisions, e14_long_revisions_stay_long,
           file_of_etcd_is_imported_whole, bad_file_of_etcd_changes_nothing,
+          role_beyond_the_limits_changes_nothing, u7_empty_password_of_etcd_lets_nobody_in,
           export_copies_all_and_closes_etcd, export_needs_an_empty_etcd,
           export_with_certificates_needs_a_password_for_etcd, failed_export_leaves_etcd_closed,
           export_finds_each_difference_but_lets_leases_end,

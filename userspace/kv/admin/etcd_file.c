@@ -116,9 +116,15 @@ static const char *read_lease(struct bytes key, struct bytes value, void *file)
 }
 
 /* A zero byte would cut the name short, and so make it that of another account. */
-static const char *add_account(struct buffer *list, struct bytes key, const Kv__Account *a)
+static const char *add_account(struct etcd_file *f, struct buffer *list, struct bytes key,
+			       const Kv__Account *a)
 {
-	if (!bytes_are(key, a->name) || key.length > NAME_LONGEST)
+	Kv__Account stored = *a;
+
+	stored.stamp = UINT64_MAX;
+	stored.import = UINT64_MAX;
+	if (!bytes_are(key, a->name) || key.length > NAME_LONGEST ||
+	    !account_fits(&stored, &f->accounts_cost))
 		return BAD_ACCOUNT;
 	buffer_add(list, a, sizeof(*a));
 	return NULL;
@@ -146,7 +152,7 @@ static const char *read_role(struct bytes key, struct bytes value, void *file)
 	role.name = r->name;
 	role.rights = r->rights;
 	role.n_rights = r->n_rights;
-	return add_account(&f->roles, key, &role);
+	return add_account(f, &f->roles, key, &role);
 }
 
 static const char *read_user(struct bytes key, struct bytes value, void *file)
@@ -169,7 +175,7 @@ static const char *read_user(struct bytes key, struct bytes value, void *file)
 	/* If the hash costs too much, the import says that the user needs a new password. */
 	if (!user.no_password && hash_is_valid(u->hash))
 		user.hash = u->hash;
-	return add_account(&f->users, key, &user);
+	return add_account(f, &f->users, key, &user);
 }
 
 static const char *read_logins(struct bytes key, struct bytes value, void *file)

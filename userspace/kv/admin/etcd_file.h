@@ -16,6 +16,7 @@ struct etcd_file {
 	struct tree keys;
 	struct buffer leases;		/* each a Kv__Grant */
 	struct buffer roles, users;	/* each a Kv__Account */
+	uint64_t accounts_cost;
 	bool logins;
 	struct arena arena;
 };

@@ -68,6 +68,20 @@ void admin_check_etcd(const char *path)
 	etcd_file_free(&f);
 }
 
+/* U7: etcd keeps a hash of the empty password too, with which anybody could log in. */
+static void drop_empty_passwords(struct buffer *users)
+{
+	char hash[HASH_SIZE];
+	Kv__Account *user;
+	size_t at;
+
+	for (at = 0; at < users->length; at += sizeof(*user)) {
+		user = (void *)(users->data + at);
+		if (*user->hash && password_hash("", user->hash, hash) && !strcmp(hash, user->hash))
+			user->hash = (char *)"";
+	}
+}
+
 static void send_accounts(struct import *i, const struct buffer *list, bool are_users)
 {
 	size_t at;
@@ -85,6 +99,7 @@ void admin_restore_etcd(const char *path, const struct endpoint *to)
 	size_t at;
 
 	read_file(&f, path);
+	drop_empty_passwords(&f.users);
 	i.keys = (int64_t)f.keys.count;
 	i.logins = f.logins;
 	import_begin_file(&i, to, f.revision, NULL);

@@ -122,13 +122,21 @@ static void account_remove(struct store *s, struct account *a)
 	forget(s, a);
 }
 
-/* E16. @old is the account that the record replaces, or NULL. */
-static bool fits(const struct store *s, const Kv__Account *record, const struct account *old)
+bool account_fits(const Kv__Account *record, uint64_t *total)
 {
 	const size_t cost = kv__account__get_packed_size(record) + RECORD_COST;
 
+	*total += cost;
 	return MAX(record->n_roles, record->n_rights) <= LIST_LONGEST && cost <= ACCOUNT_BYTES &&
-	       s->logins.cost - (old ? old->cost : 0) + cost <= ALL_BYTES;
+	       *total <= ALL_BYTES;
+}
+
+/* E16. @old is the account that the record replaces, or NULL. */
+static bool fits(const struct store *s, const Kv__Account *record, const struct account *old)
+{
+	uint64_t total = s->logins.cost - (old ? old->cost : 0);
+
+	return account_fits(record, &total);
 }
 
 static enum error account_add(struct store *s, enum label_kind kind, Kv__Account record)

@@ -54,6 +54,8 @@ bool account_restore(struct store *s, const struct label *label, struct bytes en
 bool logins_restore(struct store *s, struct bytes encoded);
 struct account *account_find(const struct tree *accounts, const char *name);
 bool account_has_role(const Kv__Account *user, const char *role);
+/* Adds the record's cost to @total, that of the other accounts, and checks the limits. */
+bool account_fits(const Kv__Account *record, uint64_t *total);
 bool is_same_range(const Kv__Permission *a, const Kv__Permission *b);
 bool hash_is_valid(const char *hash);
 enum error check_login_change(const Kv__LoginChange *c);
