@@ -9,7 +9,7 @@ import signal
 import subprocess
 
 import ktap
-from crowd import PREFIX, fill, heap, name
+from crowd import PREFIX, Crowd, fill, heap, name
 from ktap import wait_for
 from servers import Group, ask, events, preload, refuses
 
@@ -121,6 +121,25 @@ def compaction_goes_on_after_a_crash_and_before_a_defragment():
         assert "rebuilding" not in server.said()
 
 
+def defragment_behind_a_compaction_outlasts_its_call():
+    with Group(1) as group:
+        server, gate = group[1], pathlib.Path(group.dir.name, "store.mdb")
+        fill(server, 40, 100_000)
+        server.stop()
+        server.launch(prefix=[*preload(gate.parent, "gates.c"), f"GATES={gate.parent}"])
+        wait_for(server.is_ready)
+        gate.touch()
+        server.call("DeleteRange", **PREFIX)
+        compact(server)
+        with Crowd(server.url, 1) as crowd:
+            crowd[0].call("Defragment", {})
+            wait_for(lambda: server.metric('paxos_kv_requests_total{method="Defragment"}'))
+            server.call("Range", key=b"a")
+        server.call("Range", key=b"a")
+        gate.unlink()
+        wait_for(lambda: size(server) < MIB)
+
+
 def stored_file_of_an_unfinished_compaction_opens():
     """Of 100 keys, the first 10 were written again, and all from the 50th on were deleted."""
     with Group(1) as group:
@@ -216,6 +235,7 @@ def health_warns_while_all_keys_can_still_be_deleted():
 if __name__ == "__main__":
     ktap.run([compaction_fits_on_disks_that_are_nearly_full,
               compaction_goes_on_after_a_crash_and_before_a_defragment,
+              defragment_behind_a_compaction_outlasts_its_call,
               stored_file_of_an_unfinished_compaction_opens,
               full_disk_refuses_a_defragment_and_a_start_with_a_message,
               slow_watch_keeps_no_values_of_other_keys,

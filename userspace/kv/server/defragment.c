@@ -12,6 +12,11 @@ struct waiter {
 };
 
 static LIST_HEAD(, waiter) waiters;
+/* Stands for the calls that have ended before their round. etcdctl gives up after 5 s. */
+static struct {
+	bool waits;
+	uint64_t purges;
+} abandoned;
 
 void defragment_serve(struct call *call, const void *request)
 {
@@ -25,9 +30,9 @@ void defragment_serve(struct call *call, const void *request)
 }
 
 /* The copy must lack what was dead at the call. A pass that had begun by then may miss some. */
-static bool is_purged(const struct waiter *w)
+static bool is_purged(uint64_t purges)
 {
-	return server.counts.purges >= w->purges + 2 ||
+	return server.counts.purges >= purges + 2 ||
 	       (!compaction_is_due(server.store) && !disk_has_discarded(server.store->disk));
 }
 
@@ -36,12 +41,20 @@ void defragment_step(void)
 	struct waiter *w, *later;
 	const char *failure;
 
+	if (abandoned.waits && server.store && is_purged(abandoned.purges)) {
+		abandoned.waits = false;
+		files_want_pack();
+	}
 	for (w = LIST_FIRST(&waiters); w; w = later) {
 		later = LIST_NEXT(w, link);
-		if (!w->round && is_purged(w))
+		if (!w->round && is_purged(w->purges))
 			w->round = files_want_pack();
 		if (!w->call->ended && (!w->round || !files_have_packed(w->round, &failure)))
 			continue;
+		if (!w->round) {
+			abandoned.waits = true;
+			abandoned.purges = MAX(abandoned.purges, w->purges);
+		}
 		if (!w->call->ended && failure)
 			call_end(w->call, CODE_EXHAUSTED,
 				 "paxos-kv: cannot copy the store, which stays as it is: %s",
