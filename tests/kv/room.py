@@ -206,6 +206,27 @@ def slow_watch_of_all_keys_takes_disk_until_that_is_short():
         stream.close()
 
 
+def answer_that_takes_no_more_disk_keeps_its_values():
+    def commits():
+        return server.metric("etcd_disk_backend_commit_duration_seconds_count")
+
+    with own_disks() as group:
+        server = group[1]
+        server.tool("--set", "quota=40M")
+        last = fill(server, 360, 100_000)
+        resize(server, 90 * MIB)
+        flush(server)
+        with Crowd(server.url, 1) as crowd:
+            call = crowd[0].call("DeleteRange", PREFIX | {"prev_kv": True})
+            crowd.read_until(lambda call: call.bytes)
+            refuses(11, None, server.call, "Range", key=b"a", revision=last)
+            # The server looks at its room before it begins a commit.
+            before = commits()
+            wait_for(lambda: server.call("Put", key=b"a") and commits() > before + 1)
+            crowd.read_until(lambda call: call.ended)
+        assert call.keys == 360
+
+
 def health_warns_while_all_keys_can_still_be_deleted():
     count = 100_000
     for method, fields in ("DeleteRange", PREFIX), ("LeaseRevoke", {"ID": 7}):
@@ -240,4 +261,5 @@ if __name__ == "__main__":
               full_disk_refuses_a_defragment_and_a_start_with_a_message,
               slow_watch_keeps_no_values_of_other_keys,
               slow_watch_of_all_keys_takes_disk_until_that_is_short,
+              answer_that_takes_no_more_disk_keeps_its_values,
               health_warns_while_all_keys_can_still_be_deleted])

@@ -26,6 +26,21 @@ const char *room_shortage(void)
 	return *shortage ? shortage : NULL;
 }
 
+/*
+ * A slow reader must not fill the disk. But the values that it holds were in the file before, and
+ * may be the answer to a deletion. So it keeps them until the room shrinks by a third, or is short.
+ */
+static void bound_holds(uint64_t room, uint64_t least)
+{
+	static uint64_t most;	/* room since dead records are held */
+	struct store *s = server.store;
+	const struct hold *h = hold_oldest(s);
+
+	most = h && h->revision < s->state.compacted ? MAX(most, room) : room;
+	if (room < MAX(most - most / 3, least))
+		compaction_bound_holds(s, (int64_t)(room / 2));
+}
+
 static void check_disk(void)
 {
 	const uint64_t room = disk_room(server.store->disk), least = room_wanted();
@@ -33,8 +48,7 @@ static void check_disk(void)
 	/* The warning must not come and go with each commit. */
 	const uint64_t enough = least + least / 16;
 
-	/* A slow reader must not fill the disk. */
-	compaction_bound_holds(server.store, (int64_t)(room / 2));
+	bound_holds(room, least);
 	*shortage = '\0';
 	if (room < (was_short ? enough : least))
 		snprintf(shortage, sizeof(shortage),
