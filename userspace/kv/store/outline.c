@@ -26,6 +26,28 @@ static size_t count_gaps(const struct outline *o)
 	return o->gaps.length / sizeof(struct gap);
 }
 
+/* The hold reaches from the lowest key of all gaps to the highest. @r lies in the arena. */
+static void widen_hold(struct outline *o, const Kv__Range *r)
+{
+	struct span span = { bytes_of(r->key), bytes_of(r->range_end) };
+	struct hold *h = &o->hold;
+
+	if (span_is_open(span)) {
+		span.end.length = 0;
+	} else if (!span.end.length) {
+		uint8_t *next = arena_allocate(&o->arena, span.key.length + 1);
+
+		if (span.key.length)
+			memcpy(next, span.key.data, span.key.length);
+		next[span.key.length] = 0;
+		span.end = (struct bytes){ next, span.key.length + 1 };
+	}
+	if (!o->gap || bytes_compare(span.key, h->key) < 0)
+		h->key = span.key;
+	if (!o->gap || !span.end.length || (h->end.length && bytes_compare(span.end, h->end) > 0))
+		h->end = span.end;
+}
+
 /* The entry may end with a compaction, so the hold cannot wait for outline_take(). */
 static void leave_gap(struct store *s, const struct excerpt *e, struct answer *a)
 {
@@ -43,6 +65,7 @@ static void leave_gap(struct store *s, const struct excerpt *e, struct answer *a
 	o->revision = history_now(s);
 	o->gap = count_gaps(o);
 	gap.excerpt.range = wire_copy(&o->arena, &e->range->base);
+	widen_hold(o, gap.excerpt.range);
 	buffer_add(&o->gaps, &gap, sizeof(gap));
 	wire_varint(&a->bytes, e->field, o->gap);
 }

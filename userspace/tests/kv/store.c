@@ -994,6 +994,29 @@ static void e16_a_hold_keeps_only_the_records_of_its_keys(void)
 	check(count_held(r) == 3);
 }
 
+static size_t held_by_answer(const char *first, const char *second)
+{
+	struct replica *r = begin_with_keys(50, TRIAL_BYTES);
+	size_t held;
+
+	r->answer.allows_gaps = true;
+	check(!apply(r, "{txn:{success:[{request_range:{%s}},{request_range:{%s}}]}}", first,
+		     second));
+	check(!apply(r, "{delete_range:{" ALL "}}") && !apply(r, "{compact:{revision:52}}"));
+	replica_commit(r);
+	held = count_held(r);
+	outline_free(r->answer.outline);
+	return held;
+}
+
+static void e16_an_answer_keeps_only_the_records_around_its_gaps(void)
+{
+	check(held_by_answer("key:'0010',range_end:'0013'", "key:'0011'") == 3);
+	check(held_by_answer("key:'0010',range_end:'0013'", "key:'0013'") == 4);
+	check(held_by_answer("key:'0045',range_end:'~'", "key:'0044'") == 6);
+	check(held_by_answer("key:'0044'", "key:'0045',range_end:'~'") == 6);
+}
+
 static unsigned int forks;
 
 static void count_fork(void)
@@ -1174,6 +1197,7 @@ int main(void)
 	run(e7_a_copy_of_the_file_follows_a_compaction);
 	run(e7_an_import_may_take_the_label_of_a_dead_record);
 	run(e16_a_hold_keeps_only_the_records_of_its_keys);
+	run(e16_an_answer_keeps_only_the_records_around_its_gaps);
 	run(e17_the_check_of_a_file_does_not_fork);
 	run(e16_a_hold_keeps_no_more_than_the_quota);
 	run(pages_cost_little_more_than_one_list);
