@@ -309,6 +309,34 @@ def large_quota_waits_for_all_servers(old):
         ends(group[3], old)
 
 
+def short_revisions_wait_for_all_servers(old):
+    with Group(1) as source, Group(2, start=False) as group:
+        one, two = group.servers
+        saved, setting = source[1].data.with_suffix(".db"), ("--set", "revisions=short")
+        source[1].tool(*setting)
+        source[1].call("Put", key=b"a")
+        source[1].etcdctl("snapshot", "save", saved)
+        assert "keys 1" in output([old, "--check", saved])
+        start(one, TODAY)
+        start(two, old)
+        assert "later release on node 2" in one.tool(*setting, status=2)
+        assert "upgrade it" in one.tool(*setting, "--endpoint", two.url, status=2)
+        one.tool("--set", "revisions=long")
+        done = subprocess.run(one.tool_line("--import", saved), capture_output=True, check=True)
+        assert b"later release on node 2" in done.stderr
+        one.call("RoleAdd", name="format 2")
+        # The history 9, and then the field for short revisions.
+        group.ctl(1, "log", "append", "demo", "topic", "kv", "-",
+                  input=b"\2\0\1\x5a\4\x10\x09\x20\1")
+        assert 10**12 < ask(two, "Put", key=b"b")["header"]["revision"] < 10**14
+        assert one.call("Hash")["hash"] == two.call("Hash")["hash"]
+        two.stop()
+        start(two, TODAY)
+        two.tool(*setting)
+        two.stop()
+        ends(two, old)
+
+
 def server_that_starts_after_the_rise_ends(old):
     """It meets the rise in the log, and then in a snapshot."""
     with Group(start=False) as group:
