@@ -23,8 +23,8 @@ export WERROR=${WERROR:-1}
 # run only on the first kernel. Tests whose result depends on the kernel also run on the others.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
 
-# The commits of the releases 0.1, 0.2 and 0.3, whose programs must keep working.
-releases=(193a4f17 3a49ef62 6b579ba0)
+# The commits of the releases 0.1 to 0.4, whose programs must keep working.
+releases=(193a4f17 3a49ef62 6b579ba0 5b8be5ee)
 
 results=0
 
@@ -86,3 +86,11 @@ die() {
 	printf '%s: %s\n' "${0##*/}" "$1" >&2
 	exit 1
 }
+
+# tested_releases N: print the releases from 0.N on. AGAINST=COMMIT leaves out all others.
+tested_releases() {
+	printf '%s\n' "${releases[@]:$1 - 1}" | sed -n "/^${AGAINST:-}/p"
+}
+
+[[ -z ${AGAINST:-} || " ${releases[*]} " == *" ${AGAINST// /,} "* ]] ||
+	die "invalid AGAINST \"$AGAINST\": expected one of ${releases[*]}"

@@ -20,6 +20,7 @@ import room
 from draw import TTL, Draw
 from gateway import PATHS, PATIENCE, Gateway, Refused, encode
 from ktap import wait_for
+from rpc import Rpc
 from servers import Group, ask, certify, events, output, ports, refuses
 
 TODAY = "paxos-kv"
@@ -70,6 +71,22 @@ def api_facts(server, prefix):
     stream.close()
 
 
+def facts_since_0_4(server):
+    """The routes of locks, elections, hashes and users."""
+    claim, root = {"name": b"door", "lease": 8}, {"name": "root"}
+    server.call("LeaseGrant", ID=8, TTL=TTL)
+    leader = {"leader": server.call("Campaign", **claim)["leader"], "value": b"1"}
+    for method, fields in (
+            ("Campaign", claim), ("Proclaim", leader), ("Leader", claim), ("Resign", leader),
+            ("Lock", claim), ("Unlock", {"key": b"door/8"}), ("Hash", {}), ("HashKV", {}),
+            ("Defragment", {}), ("UserAdd", root | {"password": "a"}), ("RoleAdd", root),
+            ("RoleGrantPermission", root | {"perm": ALL}), ("RoleGet", {"role": "root"}),
+            ("UserGrantRole", {"user": "root", "role": "root"}), ("UserGet", root),
+            ("UserList", {}), ("RoleList", {}), ("AuthStatus", {}), ("AuthEnable", {}),
+            ("Authenticate", root | {"password": "a"}), ("Range", ALL)):
+        yield from route_facts(server, "/v3/" + PATHS[method], fields)
+
+
 def survey(program):
     """List what a script or a monitor can rely on."""
     for words in USAGE:
@@ -98,6 +115,17 @@ def routes_metrics_and_statuses_stay(old):
     before, now = set(survey(old)), set(survey(TODAY))
     assert {"--max-connections", "/v3beta/kv/put: 200 .prev_kv.key str", "--show: history 100000",
             'paxos_kv_requests_total{method="Put"}', "NOSPACE /health: status 503"} <= before
+    assert before <= now, sorted(before - now)
+
+
+def later_routes_stay(old):
+    before, now = set(), set()
+    for program, facts in (old, before), (TODAY, now):
+        with Group(1, start=False) as group:
+            start(group[1], program)
+            facts.update(facts_since_0_4(group[1]))
+    assert {fact for fact in before if re.search(": status [^2]", fact)} == {
+        "/v3/kv/range: status 400"}, sorted(before)
     assert before <= now, sorted(before - now)
 
 
@@ -241,9 +269,9 @@ def replace(group, draw, node, program):
     check_equal(*map(contents, group.servers))
 
 
-def snapshots_pass_both_ways(old, tool="paxosctl"):
+def snapshots_pass_both_ways(old, tool="paxosctl", words=()):
     draw = Draw(random.Random(2))
-    with Group(start=False, tool=tool) as group:
+    with Group(start=False, tool=tool, words=words) as group:
         for server in group.servers:
             start(server, old)
         write(draw, *group.servers)
@@ -371,12 +399,93 @@ def record_of_a_removed_host_is_retired_alike(old):
         check_equal(*map(contents, group.servers))
 
 
+def snapshots_pass_in_an_encrypted_group(old):
+    snapshots_pass_both_ways(old, words=["encrypt"])
+
+
+def enable_logins(server):
+    for words in ("user add root:secret", "user add bob:word", "role add app",
+                  "role grant-permission app --prefix readwrite app/", "user grant-role bob app",
+                  "put app/a 1", "auth enable"):
+        server.etcdctl(*words.split())
+
+
+def log_in(server, name, password):
+    return ask(server, "Authenticate", name=name, password=password)["token"]
+
+
+def check_rights(server, token):
+    bob = Rpc(server.url, token=token)
+    assert ask(bob, "Range", key=b"app/a")["kvs"][0]["value"] == b"1"
+    ask(bob, "Put", key=b"app/b")
+    refuses(7, None, ask, bob, "Put", key=b"b")
+    refuses(3, "etcdserver: user name is empty", ask, Rpc(server.url), "Range", key=b"app/a")
+
+
+def logins_and_tokens_hold_in_both_releases(old):
+    """The users come from the log, and from a snapshot and a store of the other release."""
+    for first, second in (old, TODAY), (TODAY, old):
+        with Group(2, start=False) as group:
+            one, two = group.servers
+            start(one, first)
+            start(two, second)
+            two.tool("--set", "quota=2G")
+            enable_logins(one)
+            token = log_in(one, "bob", "word")
+            check_rights(two, token)
+            one.rpc.token = root = log_in(two, "root", "secret")
+            group.trim(1, 2)
+            two.stop()
+            shutil.rmtree(two.data)
+            start(two, second)
+            assert "loaded the snapshot" in two.said()
+            check_rights(two, token)
+            two.stop()
+            start(two, first)
+            assert not re.search("rebuilding|loaded", two.said())
+            check_rights(two, token)
+            one.stop()
+            start(one, second)
+            ask(Rpc(one.url, token=root), "UserChangePassword", name="bob", password="new")
+            check_rights(one, log_in(two, "bob", "new"))
+            refuses(16, None, check_rights, two, token)
+
+
+def saved_file_and_store_are_imported_by_the_other_release(old):
+    for saves, loads in (old, TODAY), (TODAY, old):
+        with Group(1, start=False) as source:
+            server, saved = source[1], source[1].data.with_suffix(".db")
+            start(server, saves)
+            write(Draw(random.Random(5)), server)
+            enable_logins(server)
+            server.rpc.token = log_in(server, "root", "secret")
+            keys = server.call("Range", **ALL)["kvs"]
+            server.etcdctl("--user=root:secret", "snapshot", "save", saved)
+            server.stop()
+            before, now = (set(output([program, "--check", saved]).splitlines())
+                           for program in (old, TODAY))
+            assert {f"keys {len(keys)}", "logins on"} <= before <= now, (before, now)
+            for path in saved, server.file:
+                with Group(1, start=False) as new:
+                    start(new[1], loads)
+                    new[1].tool("--import", path)
+                    new[1].rpc.token = log_in(new[1], "root", "secret")
+                    assert new[1].call("Range", **ALL)["kvs"] == keys
+                    check_rights(new[1], log_in(new[1], "bob", "word"))
+
+
+EACH = [routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
+        store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
+        snapshots_pass_on_its_nodes_and_services, expiry_compaction_and_quota_are_applied_alike,
+        unfinished_compaction_stays_on_its_host]
+ONLY_0_3 = [large_quota_waits_for_all_servers, server_that_starts_after_the_rise_ends,
+            record_of_a_removed_host_is_retired_alike]
+SINCE_0_4 = [snapshots_pass_in_an_encrypted_group, logins_and_tokens_hold_in_both_releases,
+             saved_file_and_store_are_imported_by_the_other_release, later_routes_stay,
+             short_revisions_wait_for_all_servers]
+
 for release, _, directory in (word.partition("=") for word in sys.argv[1:]):
-    for case in (routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
-                 store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
-                 unfinished_compaction_stays_on_its_host, snapshots_pass_on_its_nodes_and_services,
-                 expiry_compaction_and_quota_are_applied_alike, large_quota_waits_for_all_servers,
-                 server_that_starts_after_the_rise_ends, record_of_a_removed_host_is_retired_alike):
+    for case in EACH + (ONLY_0_3 if release == "6b579ba0" else SINCE_0_4):
         if re.search(os.environ["CASE"], case.__name__):
             with ktap.case(f"{release}: {case.__name__}"):
                 if not directory:

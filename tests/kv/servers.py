@@ -125,10 +125,10 @@ class Server:
 class Group:
     """A sandbox with a server at each node. The servers have no privileges, as under their unit."""
 
-    def __init__(self, nodes=3, port=None, log_size="9M", start=True, tool="paxosctl"):
+    def __init__(self, nodes=3, port=None, log_size="9M", start=True, tool="paxosctl", words=()):
         self.dir, self.starts = tempfile.TemporaryDirectory(), start
         self.servers = [Server(self, node, port or next(ports)) for node in range(1, nodes + 1)]
-        self.line = [tool, "sandbox", "nodes", str(nodes), "unprivileged",
+        self.line = [tool, "sandbox", "nodes", str(nodes), "unprivileged", *words,
                      *(["log-size", log_size] if log_size else []), "--", "sh", "-c",
                      "env -0; echo; cat"]
 

@@ -70,6 +70,8 @@ machines_end() {
 
 # Build today's module and tool, and begin the initramfs for machine.py in $root. Its /init loads
 # each file in /modules. Also set $kdir to the kernel's directory, and $kernel to its release.
+# The arguments name further modules of the kernel.
+# shellcheck disable=SC2120
 machines_root() {
 	local path n=10
 
@@ -82,7 +84,7 @@ machines_root() {
 	ldd "$build/userspace/paxosctl" | grep -o '/[^ ]*' |
 		xargs cp -L --parents -t "$root" || return
 	modprobe -d "$kdir" -S "$kernel" -a --show-depends virtio_{pci,blk,net,console} \
-		{,ip6_}udp_tunnel crc32c_generic ext4 nhpoly1305 |
+		{,ip6_}udp_tunnel crc32c_generic ext4 nhpoly1305 "$@" |
 	awk '$1 == "insmod" && !seen[$2]++ { print $2 }' |
 	while read -r path; do
 		n=$((n + 1))

@@ -5,6 +5,7 @@ The test that tests/machines/upgrade runs. Each machine runs the module, the too
 one release, $RELEASE or "new": a candidate, a helper, a monitor, the application tally.c, and a
 client whose values come from this program. machine.py explains the arguments. The group of 193a4f17
 is set up by hand. With a later release the hosts join, and the service runs candidate and helper.
+From 0.4 on, the group is encrypted until the last step.
 
 Before a machine changes its release, its client gets all outstanding results. The other two clients
 go on. The values are the numbers from 1 on, so tally.c can tell whether it got each exactly once.
@@ -26,6 +27,7 @@ from machine import DIRECTORY, NODES, PATIENCE, SEED, Machine, wait_until
 TIMEOUT = 8         # seconds; the upper bound of the election timeout
 LONGEST = 2 * TIMEOUT
 OLD = os.environ['RELEASE']
+ENCRYPT = '' if OLD in ('193a4f17', '3a49ef62', '6b579ba0') else 'encrypt'
 KEY, CONF = '/var/lib/paxos/key', '/var/lib/paxos/conf'
 SETTINGS = f'window 64 window-bytes 131072 heartbeat 100 timeout {TIMEOUT - 1}000 {TIMEOUT}000'
 GROUP = f'journal /dev/vda key {KEY} {SETTINGS} log-size 3145728 trim after-snapshot'
@@ -386,13 +388,21 @@ def set_up_by_hand():
 
 def join():
     text = hosts[0].run(f'paxosctl cluster create g 10.0.0.1 10.0.0.2 10.0.0.3 {SETTINGS} '
-                        'log-size 2097152 file /first >/dev/null && base64 -w 0 /first && echo')
+                        f'log-size 2097152 {ENCRYPT} file /first >/dev/null && '
+                        'base64 -w 0 /first && echo')
     for host in hosts:
         host.run(f'(umask 077; echo {text.strip()} | base64 -d >/g.cluster) && '
                  f'paxosctl cluster join /g.cluster journal /dev/vda timeout {PATIENCE}000')
     for host in hosts:
         host.start_group()
         wait_until('a leader', lambda: host.leader() == 1)
+
+
+def end_encryption():
+    wait_under_load('encryption', lambda: all(host.group()['encrypted'] for host in hosts))
+    for host in hosts:
+        host.run('paxosctl group set g encrypt off')
+    wait_under_load('its end', lambda: not any(host.group()['encrypted'] for host in hosts))
 
 
 def upgrade_joined():
@@ -412,6 +422,9 @@ def upgrade_joined():
     if three.group()['dscp'] != 8:
         sys.exit('the old service has not read the configuration that the new release has stored')
     end_step('a host goes back after a power cut, and gets a snapshot from a new node', int(leads))
+    if ENCRYPT:
+        end_encryption()
+        end_step('both releases have kept the encryption, and go on without it', 0)
 
 
 def upgrade_by_hand():
