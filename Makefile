@@ -64,8 +64,10 @@ demo:
 check:
 	@scripts/check $(if $(ALSO),--also $(ALSO)) $(PARTS)
 
-#: make check-all run all tests below except soak and coverage, and print the totals;
-#:                PARTS="style unit" selects some
+#: make check-all run the tests, and print the totals; it leaves out soak, coverage, repeat, demo,
+#:                new inputs of fuzz, the kv tests costs and scale, and all of bench but SHORT=1;
+#:                PARTS="style unit" selects some; it skips what has passed with the same inputs,
+#:                unless RECORD=no
 .PHONY: check-all
 check-all:
 	@scripts/check --all $(PARTS)
@@ -251,10 +253,10 @@ coverage:
 style:
 	@$(call ktap,scripts/style)
 
-#: make ci        test how .ci/run chooses and counts its tests
+#: make ci        test how .ci/run chooses and counts its tests, and what check-all records
 .PHONY: ci
 ci:
-	@$(call ktap,tests/ci/run)
+	@$(call ktap,{ tests/ci/run && tests/ci/record; })
 
 #: make html      build the manual into build/html, and check its links
 .PHONY: html

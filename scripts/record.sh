@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154	# lib.sh and the callers share their variables
+#
+# The record of "make check-all". A run is a part, a run of a cluster test, or a mutant. Its key is
+# a hash of its inputs. The record has a file for each key that has passed: a line with the number
+# of passes and the CPU seconds, and then the output. An empty key is never found and never saved.
+#
+# Only scripts/check turns the record on, by naming a file in RUN_LIST. That file gets a line for
+# each run: "fresh" or "recorded", its passes, its CPU seconds, and its name.
+
+records=$cache/passed
+manual_files='^(Documentation/|[A-Z]+\.md$)'
+
+# key_of COMMAND...: print the hash of what the command prints, or nothing if it fails
+key_of() {
+	local text
+
+	[ -n "${RUN_LIST:-}" ] && text=$(set -o pipefail && "$@") &&
+		sha256sum <<<"$text" | cut -c 1-64
+}
+
+# over_files DIR EXCLUDE COMMAND...: pass it each file whose name does not match the regex EXCLUDE
+over_files() (
+	local made=(-name __pycache__ -o -name .pytest_cache)
+
+	[ "$1" != "$top" ] || made+=(-o -path ./.git -o -path ./build)
+	cd "$1" && find . \( "${made[@]}" \) -prune -o -xtype f -printf '%P\0' |
+		grep -zvE "${2:-^$}" | LC_ALL=C sort -z | xargs -0 "${@:3}" --
+)
+
+# describe_files DIR [EXCLUDE]
+describe_files() {
+	over_files "$1" "${2:-}" stat -c '%a %n' && over_files "$1" "${2:-}" sha256sum
+}
+
+# change_times DIR [EXCLUDE]: if these differ after a run, its key may not describe what it tested
+change_times() {
+	over_files "$1" "${2:-}" stat -c '%y %n' && stat -c %y /var/lib/dpkg/status
+}
+
+# Each variable that the tests mention counts as a setting, so that a new one cannot be forgotten.
+describe_settings() {
+	local name
+
+	for name in $({
+		compgen -e | grep -E '^(LD_|LC_|PYTHON)|SAN_OPTIONS$'
+		grep -rhowIFf <(compgen -e) "$top"/{Makefile,scripts,tests,userspace}
+	} | LC_ALL=C sort -u); do
+		case $name in
+		_ | PWD | OLDPWD | SHLVL | TERM | PATH | MAKEFLAGS | MAKELEVEL | CCACHE_*) ;;
+		JOBS | PARTS | RECORD | RUN_LIST) ;;
+		*) echo "$name=${!name@Q}" ;;
+		esac
+	done
+}
+
+# The package lists in the cache determine the kernels and the servers that the tests download.
+describe_tools() {
+	local name dir qemu
+
+	uname -rm && dpkg-query -W && qemu=$("$top/tests/vm/qemu") || return
+	for name in bookworm trixie; do
+		dir=$(PAXOS_CACHE=$cache "$top/scripts/debian" $name) || return
+		cat "$dir"/lists/*Release | sha256sum || return
+	done
+	find "$cache" -maxdepth 1 -name 'prom*' | LC_ALL=C sort
+	{ type -aP "$qemu" cc gcc clang make python3 micromamba kube-apiserver || :; } |
+		xargs stat -Lc '%n %s %Y'
+}
+
+# Tests skip cases if the user lacks a right, or the clone lacks a release.
+describe_rights() {
+	local name
+
+	id -u
+	for name in /dev/{kvm,net/tun}; do
+		[ ! -w "$name" ] || echo "$name"
+	done
+	for name in "${releases[@]}"; do
+		! git -C "$top" cat-file -e "$name" 2>/dev/null || echo "$name"
+	done
+}
+
+# describe_all NAME [EXCLUDE]: the inputs of a run that may read the whole tree and use each tool
+describe_all() {
+	echo "$1" && describe_files "$top" "${2:-}" && describe_settings && describe_tools &&
+		describe_rights
+}
+
+# timed FILE COMMAND...: run it in a subshell with its output in FILE, and set $cpu to its seconds
+timed() {
+	local TIMEFORMAT='%0U + %0S' rc=0
+
+	cpu=$({ time "${@:2}" >"$1" 2>&1 </dev/null; } 2>&1) || rc=$?
+	cpu=$((${cpu##*$'\n'}))
+	return $rc
+}
+
+# record_replay KEY NAME: print the output of that run; fails if the record lacks it
+record_replay() {
+	local costs
+
+	[[ -n $1 && -s $records/$1 ]] && read -r costs <"$records/$1" &&
+		[[ $costs =~ ^[0-9]+\ [0-9]+$ ]] || return
+	tail -n +2 "$records/$1" && echo "recorded $costs $2" >>"$RUN_LIST"
+}
+
+# record_run KEY NAME PASSED FAILED CPU FILE: list a fresh run, and save it if it has passed
+record_run() {
+	local new=$records/.$BASHPID
+
+	[ -n "${RUN_LIST:-}" ] || return 0
+	echo "fresh $3 $5 $2" >>"$RUN_LIST"
+	[[ -n $1 && $3 -gt 0 && $4 == 0 ]] || return 0
+	mkdir -p "$records" && cat - "$6" <<<"$3 $5" >"$new" && sync "$new" &&
+		mv "$new" "$records/$1"
+}
