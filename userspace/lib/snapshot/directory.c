@@ -325,7 +325,7 @@ static int store_admit(struct store *st, uint64_t instance, bool has_state,
 		       const struct label *label)
 {
 	struct snapshot old;
-	int rc;
+	int rc, mark = 0;
 
 	if (!has_state && st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT)
 		return nl_error(st->nl, -EBUSY,
@@ -338,8 +338,12 @@ static int store_admit(struct store *st, uint64_t instance, bool has_state,
 	rc = store_admit_beside_durable(st, has_state, label);
 	if (rc)
 		return rc;
+	if (!has_state && st->group.trim_policy == PAXOS_TRIM_AUTO)
+		mark = store_read_mark(st);
+	if (mark < 0)
+		return mark;
 	rc = store_find(st, &old);
-	if (!has_state && store_lacks_state(st, &old) && store_needs_state(st)) {
+	if (mark && !old.has_state) {
 		snapshot_close(&old);
 		return nl_error(st->nl, -EBUSY,
 				"the group has an application, whose state this node lacks");

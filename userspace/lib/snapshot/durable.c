@@ -153,7 +153,6 @@ static bool durable_exceeds(struct snapshot *s, uint64_t instance, const struct 
 static int durable_write(struct store *st, struct snapshot *old, uint64_t instance,
 			 const struct label *label)
 {
-	const struct snapshot none = { .fd = -1 };
 	struct paxosnl_sessions *t = NULL;
 	int rc;
 
@@ -163,7 +162,7 @@ static int durable_write(struct store *st, struct snapshot *old, uint64_t instan
 	if (instance < store_retired(st))
 		return nl_error(st->nl, -EEXIST, "the application was retired at a later instance");
 	store_note_application(st);
-	if (!store_lacks_state(st, &none))
+	if (store_read_mark(st) <= 0)
 		return store_error(st, errno == ENOSPC ? -ENOSPC : -EIO, "write", "application");
 	if (old->instance > instance && !durable_exceeds(old, instance, label))
 		return 0;

@@ -334,12 +334,6 @@ bool store_needs_answers(const struct store *st)
 	       !want_has_application(st) && !store_retired(st);
 }
 
-/* Does the node need a state that its snapshot @s lacks? @s need not be open. */
-bool store_lacks_state(const struct store *st, const struct snapshot *s)
-{
-	return !s->has_state && !s->durable && want_has_application(st);
-}
-
 /* Like store_note_application(), but the directory may be missing. */
 void store_announce_application(struct store *st)
 {
@@ -353,13 +347,6 @@ void store_announce_application(struct store *st)
 	store_note_application(st);
 }
 
-/* Does the trim policy forbid snapshots without the state of an application? */
-bool store_needs_state(const struct store *st)
-{
-	return st->group.trim_policy == PAXOS_TRIM_AFTER_SNAPSHOT ||
-	       (st->group.trim_policy == PAXOS_TRIM_AUTO && want_has_application(st));
-}
-
 /* Returns 1 if the node has the mark, 0 if not. Only this function fails if it cannot tell. */
 int store_read_mark(const struct store *st)
 {
@@ -368,6 +355,17 @@ int store_read_mark(const struct store *st)
 	if (fits >= 0 || fits == -ENOENT)
 		return fits > 0;
 	return nl_errorf(st->nl, fits, "cannot read %s/application: %s", st->dir, strerror(-fits));
+}
+
+/* Get a view that has only the policy and the mark. An unreadable mark leaves a text. */
+struct trim_view store_mark_view(const struct store *st)
+{
+	const int mark = store_read_mark(st);
+
+	return (struct trim_view){
+		st->group.trim_policy,
+		.mark = mark < 0 ? MARK_UNREADABLE : mark ? MARK_PRESENT : MARK_ABSENT,
+	};
 }
 
 /* Record that the snapshot of @instance comes from a member. */
@@ -379,12 +377,13 @@ void store_note_copy(const struct store *st, uint64_t instance)
 /* Does the node trim by the states of members, because no application has saved one here? */
 bool store_is_copy(struct store *st)
 {
+	const struct trim_view v = store_mark_view(st);
 	struct snapshot s;
 	uint64_t copied;
 	bool copy;
 
 	store_find_newest(st, &s);
-	copy = store_needs_state(st) && !s.durable &&
+	copy = trim_needs_state(&v) && !s.durable &&
 	       (!s.has_state || (want_read(st, "copied", &copied, sizeof(copied)) &&
 				 copied == s.instance));
 	snapshot_close(&s);

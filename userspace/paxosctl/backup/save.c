@@ -187,6 +187,7 @@ static int save_find(struct save *s, struct snapshot *snapshot)
 	struct store *st = &s->st;
 	const int error = store_find(st, snapshot);
 	char other[32] = "another node";
+	struct trim_view v;
 	uint32_t node;
 
 	if (error && error != -ENODATA) {
@@ -207,7 +208,10 @@ static int save_find(struct save *s, struct snapshot *snapshot)
 		return EXIT_REFUSED;
 	}
 	node = auto_find_application(st);
-	if (!node && !store_needs_state(st) && !store_lacks_state(st, snapshot))
+	v = store_mark_view(st);
+	if (v.mark == MARK_UNREADABLE)
+		return fail_kernel(st->nl, "cannot back up \"%s\"", st->name);
+	if (!node && !trim_needs_state(&v) && (v.mark == MARK_ABSENT || snapshot->has_state))
 		return EXIT_DONE;
 	if (!st->group.trim) {
 		s->trailer.flags |= htobe64(BACKUP_APPLICATION);

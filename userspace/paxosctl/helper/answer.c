@@ -19,6 +19,7 @@ static int answer_search(struct transfer *t, struct store *st, uint64_t least)
 {
 	const bool searches = st->group.trim_policy == PAXOS_TRIM_AUTO && st->group.has_identity;
 	const uint64_t asking = least % (1 << ASKING_BITS), retired = least >> ASKING_BITS;
+	struct trim_view v;
 	struct holdings h;
 	uint64_t answer;
 	const int rc = (searches ? retire_node(st, retired) : 0) ? :
@@ -32,7 +33,8 @@ static int answer_search(struct transfer *t, struct store *st, uint64_t least)
 	}
 	if (searches && asking == ASK_TELLING)
 		store_note_application(st);
-	answer = htobe64(h.state || store_needs_state(st));
+	v = store_mark_view(st);
+	answer = htobe64(h.state || trim_needs_state(&v));
 	if (!answer && searches && asking == ASK_LASTING)
 		answer = LASTING_NO;
 	return transfer_put(t, &answer, sizeof(answer));

@@ -104,7 +104,8 @@ uint32_t auto_find_application(struct store *st)
 bool auto_search(struct search *search, struct store *st, bool idle)
 {
 	const uint64_t retired = store_retired(st);
-	const bool knows = store_needs_state(st);
+	const struct trim_view v = store_mark_view(st);
+	const bool knows = trim_needs_state(&v);
 	const uint64_t now = now_ms(), prefix = st->group.prefix;
 	struct knowing k;
 	struct answers a;
