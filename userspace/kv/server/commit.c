@@ -73,7 +73,7 @@ void commit_end(void)
 		histogram_add(&server.counts.commits, write_time);
 		files_settle(sealed);
 		server.counts.purges += !disk_is_purging(server.store->disk);
-		group_report_file();
+		files_report();
 	}
 	if (stage != IDLE)
 		wake_after(0);

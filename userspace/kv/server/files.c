@@ -204,6 +204,7 @@ void files_open(void)
 		die(EXIT_FAILED, "cannot lock %s: %s", path,
 		    errno == EWOULDBLOCK ? "another paxos-kv uses it" : strerror(errno));
 	paths[DIRECTORY] = path;
+	load_set_directory(directory, path);
 	unlink(paths[LOADED]);
 	unlink(paths[PACKED]);
 	if (stat(paths[STORE], &own) && errno == ENOENT)
@@ -274,6 +275,16 @@ void files_check(void)
 		rewrite_at = server.now + REWRITE_PAUSE;
 		files_want_pack();
 	}
+}
+
+/* E17: only a file that the next start would open has a position. */
+enum paxosnl_status files_report(void)
+{
+	files_check();
+	paxosnl_log_alive(server.log);
+	if (files_presence() != FILE_PRESENT)
+		return paxosnl_log_withdraw(server.log);
+	return paxosnl_log_durable(server.log, files_position().instance);
 }
 
 static void move_aside(void)

@@ -45,33 +45,18 @@ static struct position log_position(void)
 	};
 }
 
-uint64_t group_state_size(void)
-{
-	return (uint64_t)store_used(server.store);
-}
-
-/* E17: only a file that the next start would open has a position. */
-enum paxosnl_status group_report_file(void)
-{
-	files_check();
-	paxosnl_log_alive(server.log);
-	if (files_presence() != FILE_PRESENT)
-		return paxosnl_log_withdraw(server.log);
-	return paxosnl_log_durable(server.log, files_position().instance);
-}
-
 /* A commit that does not end gives no sign of life. */
 static void watch_file(void)
 {
 	const enum presence before = files_presence();
 
-	paxosnl_log_set_size(server.log, group_state_size(), files_directory());
+	paxosnl_log_set_size(server.log, (uint64_t)store_used(server.store), files_directory());
 	if (commit_is_writing())
 		return;
 	paxosnl_log_alive(server.log);
 	files_check();
 	if (files_presence() != before)
-		group_report_file();
+		files_report();
 }
 
 static void commit(void)
@@ -151,7 +136,7 @@ static int load(FILE *file, void *data)
 	if (!loaded)
 		return -1;
 	position = log_position();
-	group_report_file();
+	files_report();
 	say("loaded the snapshot of instance %" PRIu64, position.instance);
 	new = &server.store->state;
 	if (new->cluster == old.cluster && new->imported == old.imported && !new->importing)
@@ -192,7 +177,7 @@ static enum paxosnl_status attach(void)
 	paxosnl_log_set_timeout(server.log, REQUEST_TIME / 1000);
 	status = paxosnl_log_serve_streams(server.log, &service, save, load, NULL) ? :
 		 paxosnl_log_set_lineage(server.log, position.lineage) ? :
-		 group_report_file() ? :
+		 files_report() ? :
 		 paxosnl_log_recovery(server.log, &recovery);
 	if (status)
 		return status;

@@ -9,6 +9,8 @@
 #define LOOK_BYTES	(256 * KIB)	/* between two looks at the disk */
 #define SPARE		(2 * LOOK_BYTES)	/* for these, and for the small files of the node */
 
+static int directory = -1;
+static const char *directory_path;
 static unsigned long records;	/* atomic */
 static uint64_t needed;		/* free bytes for the last load if it had no room, else 0 */
 
@@ -24,11 +26,17 @@ static struct {
 /* Bytes of a store for each byte of a snapshot. An attempt that fails makes this exact. */
 static double growth = 1;
 
+void load_set_directory(int fd, const char *path)
+{
+	directory = fd;
+	directory_path = path;
+}
+
 static uint64_t lacking(uint64_t bytes)
 {
 	struct statvfs fs;
 
-	if (fstatvfs(files_directory(), &fs) || !fs.f_blocks)
+	if (fstatvfs(directory, &fs) || !fs.f_blocks)
 		return 0;
 	return bytes + SPARE - MIN(bytes + SPARE, (uint64_t)fs.f_bavail * fs.f_frsize);
 }
@@ -92,7 +100,7 @@ static const char *shortage_of(uint64_t bytes)
 
 	if (more)
 		snprintf(text, sizeof(text), "%" PRIu64 " more free bytes in %.150s", more,
-			 files_directory_path());
+			 directory_path);
 	return more ? text : NULL;
 }
 
@@ -109,7 +117,7 @@ const char *load_coming_shortage(void)
 
 	if (server.now >= next) {
 		next = server.now + SECOND;
-		shortage = files_are_packing() ? NULL : shortage_of(group_state_size());
+		shortage = shortage_of((uint64_t)store_used(server.store));
 	}
 	return shortage;
 }

@@ -73,9 +73,6 @@ void server_stop(void);
 /* group.c */
 void group_step(void);
 void group_tick(void);
-uint64_t group_state_size(void);
-/* No commit may be writing. */
-enum paxosnl_status group_report_file(void);
 void group_close(void);
 /* Follows group_close(), when no call is left. */
 void group_close_store(void);
@@ -128,14 +125,16 @@ void files_rewind(void);
 void files_start_anew(void);
 bool files_load(FILE *snapshot, struct position at);
 const char *files_directory_path(void);
-/* What the next start would find in place of the store's file. */
+/* The store's file, as the next start would find it. */
 enum presence { FILE_PRESENT, FILE_DELETED, FILE_REPLACED };
 enum presence files_presence(void);
 /* Updates that, and has a deleted file written anew. No commit may be writing. */
 void files_check(void);
+enum paxosnl_status files_report(void);
 void files_refuse_overwritten(void);
 
 /* load.c; both ends return false if the new store has no room */
+void load_set_directory(int fd, const char *path);
 bool load_begin(uint64_t size);
 bool load_note_record(const struct disk *d, size_t length);
 bool load_has_advanced(void);

@@ -14,7 +14,7 @@ struct condition_text {
 	char remedy[PAXOSNL_REPORT_MAX + 1];
 };
 
-/* What the application with the node's state tells beside its report. 0 = it has not told. */
+/* The application with the node's state tells this beside its report. 0 = it has not told. */
 struct vitals {
 	uint64_t alive_at;	/* nl_now() of its last sign of life */
 	uint64_t size;		/* of its state, in bytes */
