@@ -73,8 +73,17 @@ def deleted_file_is_written_anew():
 
 def stop_saves_a_store_whose_file_is_gone():
     with only_copy() as (_, server, _):
+        shutil.rmtree(server.data)
+        server.stop()
+
+
+def stop_without_the_node_writes_the_deleted_file():
+    with only_copy() as (group, server, _):
+        group.stop(1)
         server.file.unlink()
         server.stop()
+        assert server.file.exists()
+        group.act("start", 1)
 
 
 def gives_up_its_position(group):
@@ -110,6 +119,40 @@ def copy_onto_the_open_file_ends_the_server():
             file.write(older)
         assert wait_for(server.process.poll) == 1 and "has overwritten" in server.said()
         assert server.file.read_bytes().startswith(older)
+
+
+@contextlib.contextmanager
+def held_load():
+    """The body runs during a load that replaces an old store. It gets the bytes of a good one."""
+    with only_copy() as (group, server, older), tempfile.TemporaryDirectory() as home:
+        group.ctl(1, "snapshot", "save", "demo")
+        server.stop()
+        newer = server.file.read_bytes()
+        server.file.write_bytes(older)
+        gate = pathlib.Path(home, "store.mdb.loaded")
+        gate.touch()
+        server.launch(prefix=[*preload(home, "gates.c"), f"GATES={home}"])
+        wait_for(pathlib.Path(f"{gate}.reached").exists)
+        yield server, newer, gate.unlink
+
+
+def load_keeps_a_copy_onto_the_open_file():
+    with held_load() as (server, newer, resume):
+        with open(server.file, "r+b") as file:
+            file.write(newer)
+        resume()
+        wait_for(server.is_ready)
+        assert server.data.joinpath("store.mdb.old").read_bytes() == newer
+
+
+def load_leaves_another_directory_alone():
+    with held_load() as (server, newer, resume):
+        server.data.rename(server.data.with_suffix(".away"))
+        server.data.mkdir()
+        server.file.write_bytes(newer)
+        resume()
+        assert wait_for(server.process.poll) == 1
+        assert os.listdir(server.data) == ["store.mdb"]
 
 
 def hung_servers_are_no_copies():
@@ -204,6 +247,8 @@ def load_waits_for_room():
 
 ktap.run([
     deleted_file_is_written_anew, stop_saves_a_store_whose_file_is_gone,
+    stop_without_the_node_writes_the_deleted_file,
+    load_keeps_a_copy_onto_the_open_file, load_leaves_another_directory_alone,
     replaced_file_stays_as_it_is, deleted_directory_loses_no_key,
     copy_onto_the_open_file_ends_the_server, hung_servers_are_no_copies,
     save_through_the_service_takes_one_copy, privileged_save_takes_one_copy, load_waits_for_room,

@@ -156,7 +156,7 @@ static bool take_store_from(void *(*read)(void *reading), struct reading *r)
 		until.tv_nsec = (long)(end % SECOND) * 1000;
 		if (!pthread_timedjoin_np(thread, NULL, &until))
 			break;
-		if (load_has_advanced())
+		if (r->snapshot && load_has_advanced())
 			paxosnl_log_alive(server.log);
 		server.meanwhile();
 	}
@@ -306,6 +306,8 @@ static void move_aside(void)
 /* After a crash between the two renames, the store is missing and is built again. */
 static void install(const char *path)
 {
+	if (!directory_is_own())
+		die(EXIT_FAILED, "cannot rename %s: its directory is deleted or replaced", path);
 	if (keep || presence_of(paths[STORE], &own) == FILE_REPLACED)
 		move_aside();
 	keep = false;
@@ -384,6 +386,23 @@ void files_settle(struct position at)
 	committed = at;
 }
 
+/* A deleted file ends with the process. Copying its last commit needs neither node nor journal. */
+void files_rescue(void)
+{
+	if (!server.store)
+		return;
+	files_check();
+	if (presence != FILE_DELETED)
+		return;
+	if (packing.stage != COPYING)
+		drop_copy();
+	packing.wanted = packing.ended + 1;
+	while (files_are_packing()) {
+		files_pack();
+		settle_pack();
+	}
+}
+
 /* The snapshot is from after a restore, so it may lack keys of the file. */
 static bool is_lost_by(const struct store *s)
 {
@@ -415,6 +434,7 @@ static void *read_snapshot(void *reading)
 	unlink(paths[NEW]);
 	store_seal(r->store, r->at);
 	disk_write(d);
+	keep |= disk_is_overwritten(server.store->disk);
 	install(paths[LOADED]);
 	return NULL;
 }

@@ -240,6 +240,7 @@ void group_close(void)
 
 void group_close_store(void)
 {
+	files_rescue();
 	commit_purge(position);
 	files_close();
 }

@@ -132,6 +132,8 @@ enum presence files_presence(void);
 void files_check(void);
 enum paxosnl_status files_report(void);
 void files_refuse_overwritten(void);
+/* Like files_check(), but waits for the new file. */
+void files_rescue(void);
 
 /* load.c; both ends return false if the new store has no room */
 void load_set_directory(int fd, const char *path);
