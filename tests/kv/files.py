@@ -102,6 +102,13 @@ def replaced_file_stays_as_it_is():
             assert os.listdir(server.data) == ["store.mdb"] and server.file.read_bytes() == older
 
 
+def unreadable_file_has_no_position():
+    with only_copy(["setpriv", "--bounding-set=-all", "--inh-caps=-all"]) as (group, server, _):
+        server.file.chmod(0)
+        gives_up_its_position(group)
+        server.file.chmod(0o600)
+
+
 def deleted_directory_loses_no_key():
     with only_copy() as (group, server, _):
         shutil.rmtree(server.data)
@@ -246,6 +253,7 @@ def load_waits_for_room():
 
 
 ktap.run([
+    unreadable_file_has_no_position,
     deleted_file_is_written_anew, stop_saves_a_store_whose_file_is_gone,
     stop_without_the_node_writes_the_deleted_file,
     load_keeps_a_copy_onto_the_open_file, load_leaves_another_directory_alone,

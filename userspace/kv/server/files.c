@@ -268,9 +268,11 @@ void files_check(void)
 	presence = committed.instance ? presence_of(paths[STORE], &own) : FILE_PRESENT;
 	if (presence == FILE_DELETED && !directory_is_own())
 		presence = FILE_REPLACED;
+	if (presence == FILE_PRESENT && committed.instance && access(paths[STORE], R_OK | W_OK))
+		presence = FILE_REPLACED;
 	if (presence != before)
 		say("%s %s", paths[STORE], presence == FILE_PRESENT ? "has the store again" :
-					   "is deleted or replaced");
+					   "is deleted, replaced or unreadable");
 	if (presence == FILE_DELETED && !files_are_packing() && server.now >= rewrite_at) {
 		rewrite_at = server.now + REWRITE_PAUSE;
 		files_want_pack();

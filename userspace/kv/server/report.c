@@ -25,7 +25,7 @@ static const struct {
 	[DELETED] = { PAXOSNL_HEALTH_FAULT, "writes the deleted store.mdb anew in ",
 		"do not stop the server; if this lasts, see its log, and " FREE },
 	[REPLACED] = { PAXOSNL_HEALTH_FAULT, "would not find its own store.mdb at a start in ",
-		"back up the keys with \"etcdctl snapshot save FILE\", and then restart the server"
+		"back up the keys with \"etcdctl snapshot save FILE\", and restart the server"
 	},
 	[NO_ROOM_TO_LOAD] = { PAXOSNL_HEALTH_FAULT, "cannot rebuild its store without ", FREE },
 	[NO_ROOM_TO_REBUILD] = { PAXOSNL_HEALTH_WARNING, "could not rebuild its store without ",

@@ -62,13 +62,16 @@ uint64_t store_reserve(const struct store *st)
 	return r.store ? room_reserve(r.store, r.log_size) : 0;
 }
 
-/* Under the other policies, only the snapshot shows the application to a helper of 0.2. */
+/*
+ * Under the other policies, only the snapshot shows the application to a helper of 0.2. A state of
+ * unknown size may not fit in its place either.
+ */
 static bool space_may_drop(const struct store *st)
 {
 	const uint32_t policy = st->group.trim_policy;
 
 	return (policy == PAXOS_TRIM_AUTO || policy == PAXOS_TRIM_AFTER_SNAPSHOT) &&
-	       store_has_position(st) && store_is_running(st);
+	       store_has_position(st) && store_is_running(st) && store_vitals(st).size;
 }
 
 static uint64_t space_lacks_after_drop(const struct store *st, uint64_t lacking)
