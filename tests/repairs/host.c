@@ -252,17 +252,17 @@ void application_start(struct host *h)
 		h->files.durable = 0;
 }
 
-static void work_begin(struct host *h, enum work work, uint64_t instance)
+static void work_begin(struct host *h, enum work kind, uint64_t instance)
 {
 	struct application *a = &h->app;
 
-	note(h, "%s %" PRIu64, work == WORK_SAVE ? "saves" : "loads", instance);
-	a->work = work;
+	note(h, "%s %" PRIu64, kind == WORK_SAVE ? "saves" : "loads", instance);
+	a->work = kind;
 	a->instance = instance;
 	a->done = 0;
 	a->progress_at = w.now;
-	w.saves += work == WORK_SAVE;
-	if (a->hangs_in == work) {
+	w.saves += kind == WORK_SAVE;
+	if (a->hangs_in == kind) {
 		note(h, "hangs");
 		a->hung_at = w.now;
 		a->hangs_in = WORK_NONE;

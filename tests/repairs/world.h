@@ -15,8 +15,8 @@
 #define HOSTS	5
 #define TICK	100
 #define ENTRY	1024
-#define MIB	(1ull << 20)
-#define ROOMY	(1ull << 40)
+#define MIB	(1024 * 1024ull)
+#define ROOMY	(MIB * MIB)
 
 enum work { WORK_NONE, WORK_SAVE, WORK_LOAD };
 
@@ -99,7 +99,8 @@ extern struct world {
 	} change;
 } w;
 
-#define for_each_host(h)	for (struct host *h = w.host; h < w.host + w.hosts; h++)
+#define for_each_host(h) \
+	for (typeof(&w.host[0]) (h) = w.host; (h) < w.host + w.hosts; (h)++)
 
 /* main.c */
 

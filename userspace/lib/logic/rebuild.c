@@ -507,6 +507,8 @@ static void settle(struct rebuild *r, const struct rebuild_view *v)
 static unsigned int begin_search(struct rebuild *r, const struct rebuild_view *v, uint64_t now)
 {
 	const bool urgent = r->need.gap_since && now - r->need.gap_since >= ROUND;
+	const bool may_save = v->saves_here && !lacks_state(r, v) &&
+			      now - r->need.since < deadline[PHASE_WAITING];
 
 	/* A member may still have the missing entries, and may just not have answered yet. */
 	if (!urgent && r->need.gap_since && (v->needs_snapshot || !lacks_state(r, v))) {
@@ -519,8 +521,7 @@ static unsigned int begin_search(struct rebuild *r, const struct rebuild_view *v
 	if (v->lacks_room && now - r->attempt.asked_at < PAUSE_MAX)
 		return lack_room(r, v, now);
 	/* A save here is cheaper than a transfer, after which the application would load. */
-	if (!urgent && (v->locked || sees_work(r, v, now) || (v->saves_here && !lacks_state(r, v) &&
-			now - r->need.since < deadline[PHASE_WAITING]))) {
+	if (!urgent && (v->locked || sees_work(r, v, now) || may_save)) {
 		obstruct(r, OBSTACLE_OWN_WORK, 0);
 		return wait_again(r, v, now);
 	}

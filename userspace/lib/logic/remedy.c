@@ -10,7 +10,7 @@
 #define REBUILD_MS	5000
 #define REBUILD_RATE	20000
 
-#define REBUILT_LASTS	86400000	/* ms for which health names the size that a rebuild lacked */
+#define REBUILT_LASTS	86400000	/* ms for which health names a log that was needed */
 
 /* A state below the trim point is missing if the node has trimmed by a position or by copies. */
 bool remedy_misses_state(const struct rebuild_view *v)

@@ -107,7 +107,7 @@ void check_rebuild(struct health *h)
 			last.ms / 1000, h->name, last.log_size / MIB);
 		if (pauses)
 			h->finding[h->count - 1].remedy =
-				"set that size, or pause the writes; the rebuild then begins at once";
+				"set that size, or pause the writes, and the rebuild begins again";
 	} else if (state >= MIB && needed) {
 		found_warning(h, IS_LOG_SHORT, 0,
 			      "at the recent rate of writes, the log would not last for a rebuild of %"
