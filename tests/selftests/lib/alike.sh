@@ -84,10 +84,11 @@ alike_restart() {
 	counts 1 4
 }
 
-# fill_and_save INSTANCE: the counter saves when it runs. Is node 1 trimmed beyond the instance?
+# fill_and_save INSTANCE: the counter saves when it runs. Are nodes 1 and 2 trimmed beyond it?
 fill_and_save() {
 	printf '%032000d\n' {1..50} | at 1 paxosctl log append demo - timeout 30000 &&
-		at 1 counter demo >count && [ "$(trim_at 1)" -gt "$1" ]
+		at 1 counter demo >count && [ "$(trim_at 1)" -gt "$1" ] &&
+		[ "$(trim_at 2)" -gt "$1" ]
 }
 
 alike_trim() {

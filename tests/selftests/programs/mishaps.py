@@ -343,7 +343,7 @@ class Operator:
             self.pause(host)
             prefix = group.shown[host]["prefix"]
             host.halt()
-        if group.has_quorum(hosts) and self.chance(0.6) and not group.is_only_runner(hosts[0]):
+        if group.has_quorum(hosts) and self.chance(0.6) and group.trims_without(hosts[0]):
             self.said.append("the others trim meanwhile")
             self.flood()
             group.returns(host, prefix)

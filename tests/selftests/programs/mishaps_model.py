@@ -77,6 +77,12 @@ class Group:
     def is_only_runner(self, host):
         return self.durable and self.application_hosts() == [host]
 
+    def trims_without(self, host):
+        """A trim by hand must refuse to pass a copy of the state that no application renews."""
+        if self.policy == "manual" and self.application_hosts() == [host]:
+            return not any("state" in h.ask("snapshot show") for h in self.live if h is not host)
+        return not self.is_only_runner(host)
+
     def holdings(self, host):
         """Return whether the log follows the host's snapshot, and whether its durable position."""
         shown, trim = host.ask("snapshot show"), host.ask("group show")["trim"]
