@@ -102,6 +102,15 @@ def replaced_file_stays_as_it_is():
             assert os.listdir(server.data) == ["store.mdb"] and server.file.read_bytes() == older
 
 
+def ended_server_is_a_warning():
+    with only_copy() as (group, server, _):
+        wait_for(node_file(group, "durable").exists)
+        time.sleep(2)  # the server tells its size once a second
+        assert "does not run" not in str(health(group)["warnings"])
+        server.stop(signal.SIGKILL)
+        wait_for(lambda: "does not run" in str(health(group)["warnings"]))
+
+
 def unreadable_file_has_no_position():
     with only_copy(["setpriv", "--bounding-set=-all", "--inh-caps=-all"]) as (group, server, _):
         server.file.chmod(0)
@@ -253,7 +262,7 @@ def load_waits_for_room():
 
 
 ktap.run([
-    unreadable_file_has_no_position,
+    ended_server_is_a_warning, unreadable_file_has_no_position,
     deleted_file_is_written_anew, stop_saves_a_store_whose_file_is_gone,
     stop_without_the_node_writes_the_deleted_file,
     load_keeps_a_copy_onto_the_open_file, load_leaves_another_directory_alone,

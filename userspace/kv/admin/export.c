@@ -176,7 +176,7 @@ void admin_export(const struct endpoint *from, const struct endpoint *to)
 		    ": unless only leases have ended, a client still writes", keys.revision,
 		    revision);
 	if (before.revision < revision)
-		say("warning: the revision falls, so watches would miss events: before clients start, save etcd, and run \"etcdutl snapshot restore --bump-revision %"
+		say("warning: the revision falls, so watches would miss events: before clients start, save etcd, and run \"etcdutl snapshot restore FILE --data-dir DIR --bump-revision %"
 		    PRId64 " --mark-compacted\"", revision + BUMP_MARGIN);
 	client_close(store);
 	client_close(etcd);

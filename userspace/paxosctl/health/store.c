@@ -7,6 +7,7 @@
 
 #include "check.h"
 #include "helper/run.h"
+#include "snapshot/condition.h"
 #include "trim/trim.h"
 
 #define MIB		(1024 * 1024)
@@ -216,6 +217,16 @@ static void check_demand(struct health *h)
 			      "a member waits for a newer snapshot: let the application save one");
 }
 
+/* An application that has told its size would also show that it runs. */
+static void check_running(struct health *h, const struct trim_view *v)
+{
+	const struct vitals vitals = store_vitals(&h->st);
+
+	if (!v->running && store_has_position(&h->st) && vitals.size && !vitals.alive_at)
+		found_warning(h, IS_NO_COPY, 0,
+			      "the application does not run, so its files do not count as a copy");
+}
+
 void check_state(struct health *h)
 {
 	struct store *st = &h->st;
@@ -240,8 +251,10 @@ void check_state(struct health *h)
 			      "only other hosts have the entries up to instance %" PRIu64
 			      ", such as node %u: back up there, and keep its disk", st->group.trim,
 			      keeper);
-	if (!trim_is_passed(&v.log))
+	if (!trim_is_passed(&v.log)) {
 		check_demand(h);
+		check_running(h, &v.log);
+	}
 	check_saving(h);
 	check_rebuild(h);
 	check_failed(h, true);
