@@ -297,6 +297,9 @@ static int change_open_and_run(struct change *c)
 	rc = change_run(c);
 	progress_end();
 	paxosnl_close(c->events);
+	/* The request names no membership, so another change may have come after the count. */
+	if (!rc && c->checked && c->role != PAXOS_ROLE_VOTER && copies_matter(c->ctl, c->group))
+		copies_replenish(c->ctl, c->group, 0, true, c->timeout);
 	return rc;
 }
 
