@@ -100,7 +100,7 @@ extern struct world {
 } w;
 
 #define for_each_host(h) \
-	for (typeof(&w.host[0]) (h) = w.host; (h) < w.host + w.hosts; (h)++)
+	for (typeof(w.host + 0) (h) = w.host; (h) < w.host + w.hosts; (h)++)
 
 /* main.c */
 
