@@ -189,6 +189,15 @@ static void limit_by_state(struct trim_plan *p, const struct trim_view *v, uint6
 		      v->file == FILE_POSITION ? WHY_OLD_POSITION : WHY_OLD_STATE, 0);
 }
 
+static bool may_pass_kept(const struct trim_view *v, const struct trim_wish *wish, bool yields,
+			  uint64_t reach)
+{
+	if (!v->needed)
+		return yields;
+	/* The last repair must not starve, so it yields only to enough later copies. */
+	return wish->by_hand || (yields && reach > v->kept);
+}
+
 static enum trim_action next_action(const struct trim_plan *p, const struct trim_view *v)
 {
 	if (p->limit > v->trim && p->passes)
@@ -229,8 +238,8 @@ struct trim_plan trim_plan(const struct trim_view *v, const struct trim_members 
 	if (v->file == FILE_UNREADABLE || v->mark == MARK_UNREADABLE)
 		lower(&p, 0, WHY_UNREADABLE, 0);
 	limit_by_state(&p, v, reach);
-	/* A state is of no use without the entries after it. The last repair must not starve. */
-	if (v->kept && !(v->needed ? wish->by_hand || (yields && reach > v->kept) : yields))
+	/* A state is of no use without the entries after it. */
+	if (v->kept && !may_pass_kept(v, wish, yields, reach))
 		lower(&p, v->kept, WHY_KEPT, 0);
 	else if (yields && v->next_kept)
 		lower(&p, v->next_kept, WHY_KEPT, 0);
@@ -238,6 +247,7 @@ struct trim_plan trim_plan(const struct trim_view *v, const struct trim_members 
 	if (wish->by_hand ? trim_lacks_state(v) || v->damaged : trim_lacks_state(v) && !v->crowded)
 		lower(&p, 0, WHY_LOST_STATE, 0);
 	lower(&p, v->prefix, WHY_UNDECIDED, 0);
+	/* A trim by a position needs the state of a second host. */
 	second = v->file == FILE_POSITION && !p.passes && p.limit > v->trim;
 	if (second && m && m->voters && !p.ask)
 		limit_by_second(&p, v, m, wish->first);
