@@ -57,12 +57,13 @@ static void trim(struct host *h)
 }
 
 /* Like start_find(). @own is UINT64_MAX if the node has no file to go on by. */
-static void install(struct host *h, uint64_t own, bool late)
+static void install(struct host *h, uint64_t own, uint64_t prefix)
 {
 	uint64_t start = own;
 
 	for_each_host(m)
-		if (!late && reaches(h, m) && m->trim > h->prefix && m->trim < m->prefix)
+		if (m->prefix >= prefix && reaches(h, m) && m->trim > h->prefix &&
+		    m->trim < m->prefix)
 			start = MIN(start, m->trim);
 	if (start == UINT64_MAX || start <= h->prefix)
 		return;
@@ -148,14 +149,16 @@ static struct rebuild_event act(struct host *h, unsigned int actions, const stru
 	if (actions & DO_DISCARD)
 		h->files.partial = 0;
 	if (actions & DO_INSTALL)
-		install(h, v->log.instance, r->attempt.late);
+		install(h, v->log.instance, rebuild_start_prefix(r, v));
 	if (actions & DO_INSTALL_BASE)
-		install(h, UINT64_MAX, false);
+		install(h, UINT64_MAX, 0);
 	if (actions & DO_RESIGN)
 		w.leader = nodes_first(voting() & ~bit_of(h));
 	h->child.receives |= actions & DO_RECEIVE;
 	if (actions & DO_ASK)
 		ask(h);
+	if (actions & DO_SAVE)
+		ask_save(h);
 	if (!(actions & DO_COUNT))
 		return (struct rebuild_event){ EVENT_NONE };
 	m = host_survey(h, UINT64_MAX);

@@ -23,6 +23,16 @@
 #define STALL_WITH_SOURCE	240000	/* a hung save counts for 120 s, a silent load for longer */
 #define REPAIR_TAKES		900000
 
+/* Each run of several seeds includes these. The mutants show if one loses its schedule. */
+static const uint64_t rare_seeds[] = {
+	52448, 79420, 125086,	/* a member saves again after its save was awaited in vain */
+	32234,			/* the only other host has room in its log, and fetches no state */
+	192063,			/* two hung transfers hold the only voter's log in turns */
+	34584,			/* the lowest trim point is more than a log below the last store */
+	153740,			/* the log lasts for a load, but not until the next position */
+	177873, 179434,		/* a transfer is overtaken while it hangs */
+};
+
 struct world w;
 static uint64_t seed, judged[RULES], broken[RULES];
 static uint64_t copies_since, source_since;
@@ -325,9 +335,16 @@ static void run_seed(void)
 	check_repair();
 }
 
+static void try_seed(uint64_t number)
+{
+	seed = number;
+	if (!setjmp(ended))
+		run_seed();
+}
+
 int main(int argc, char **argv)
 {
-	static uint64_t from, count;
+	uint64_t from, count;
 	int failed = 0;
 
 	if (argc != 3 || sscanf(argv[1], "%" SCNu64, &from) < 1 ||
@@ -337,9 +354,11 @@ int main(int argc, char **argv)
 	}
 	verbose = count == 1;
 	puts("TAP version 13");
-	for (seed = from; seed - from < count; seed++)
-		if (!setjmp(ended))
-			run_seed();
+	for (uint64_t i = 0; i < count; i++)
+		try_seed(from + i);
+	for (size_t i = 0; count > 1 && i < sizeof(rare_seeds) / sizeof(*rare_seeds); i++)
+		if (rare_seeds[i] - from >= count)
+			try_seed(rare_seeds[i]);
 	for (int i = 0; i < RULES; i++) {
 		const bool good = !broken[i] && (judged[i] || count < 1000);
 

@@ -83,6 +83,17 @@ uint32_t rebuild_share(const struct rebuild *r, bool filling, uint32_t setting, 
 }
 
 /*
+ * With DO_INSTALL, the log may begin where that of a member with at least this prefix begins. An
+ * application can check its files only if the log has room for all entries up to them.
+ */
+uint64_t rebuild_start_prefix(const struct rebuild *r, const struct rebuild_view *v)
+{
+	if (r->attempt.late)
+		return UINT64_MAX;
+	return v->log.file == FILE_POSITION ? v->highest : 0;
+}
+
+/*
  * Does a node that has trimmed past its application need a state, whatever the members have?
  * Without a position, the application may have the library of 0.1, which never asks for one.
  */
@@ -139,7 +150,7 @@ static void enter(struct rebuild *r, enum rebuild_phase phase, uint64_t now)
 		r->progress_at = now;
 	/* An obstacle shows until a member helps, and that of a pause ends with it. */
 	if (phase > PHASE_ASKING || r->status.phase == PHASE_PAUSED)
-		r->status.obstacle = OBSTACLE_NONE;
+		r->status = (struct rebuild_status){ .node = r->attempt.source };
 	r->status.phase = phase;
 }
 
@@ -375,6 +386,7 @@ static unsigned int take_offer(struct rebuild *r, const struct rebuild_view *v,
 	    e->instance != r->fetching && rebuild_sees_writes(r, now)) {
 		a->least = h->state;
 		a->repeated = true;
+		r->need.unsaving &= ~nodes_only(a->source);
 		return ask(r, now);
 	}
 	if (repairs && (a->began || h->durable || h->live)) {
@@ -420,6 +432,16 @@ static unsigned int take_snapshot(struct rebuild *r, const struct rebuild_view *
 	return install;
 }
 
+/* Each attempt holds a member's log, so nodes whose disks hang must leave gaps for its trims. */
+static unsigned int transfer_hung(struct rebuild *r, const struct rebuild_view *v, uint64_t now)
+{
+	const unsigned int actions = wait_again(r, v, now);
+
+	r->need.hung_wait = MIN(4 * r->need.hung_wait ? : deadline[PHASE_PAUSED], 3 * STALLS);
+	r->retry_at = now + r->need.hung_wait;
+	return actions | obstruct(r, OBSTACLE_SOURCE, -EBUSY);
+}
+
 static unsigned int step_transfer(struct rebuild *r, const struct rebuild_view *v,
 				  const struct rebuild_event *e, uint64_t now)
 {
@@ -431,14 +453,14 @@ static unsigned int step_transfer(struct rebuild *r, const struct rebuild_view *
 		return take_snapshot(r, v, now);
 	if (ended && (v->lacks_room || e->error == -ENOSPC))
 		return lack_room(r, v, now);
-	/* A load is taken to last as long as the save. */
+	/* A load is taken to last as long as the save. A stall tells nothing about the speed. */
 	if (ended && futile && e->error == -EINTR)
-		return give_up(r, v, 2 * (a->sent_at - a->began) +
-				     (now - a->sent_at) * r->need.bytes / v->received, now);
+		return give_up(r, v, 2 * (a->sent_at - a->began) + a->stalled +
+			       (now - a->sent_at - a->stalled) * r->need.bytes / v->received, now);
 	if (ended && (e->error == -EINTR || !needs_any(r, v)))
 		return finish(r, now);
 	if (ended || is_overdue(r, now))
-		return source_failed(r, v, ended ? e->error : -EBUSY, now);
+		return ended ? source_failed(r, v, e->error, now) : transfer_hung(r, v, now);
 	if (futile || v->lacks_room || !needs_any(r, v))
 		return DO_STOP;
 	if (r->hurries || !v->needs_snapshot || v->start == UINT64_MAX || v->start <= r->fetching)
@@ -532,11 +554,19 @@ static unsigned int begin_search(struct rebuild *r, const struct rebuild_view *v
 	return ask_next(r, v, now);
 }
 
+/* A member whose log has room fetches no state, so the wait for a second host might never end. */
+static bool must_save(const struct rebuild *r, const struct rebuild_view *v, uint64_t now)
+{
+	return r->trims.alone_since && now - r->trims.alone_since >= STALLS && v->log.filling &&
+	       v->log.running && !v->works && v->log.saved <= v->log.trim;
+}
+
 /* The phases without a source. */
 static unsigned int step_alone(struct rebuild *r, const struct rebuild_view *v, uint64_t now)
 {
 	const bool passed = trim_is_passed(&v->log), may_rest = passed && !rebuild_needs_state(v);
 	struct rebuild_attempt *a = &r->attempt;
+	unsigned int actions;
 
 	if (now - r->counted_at >= ROUND &&
 	    (r->status.phase == PHASE_PAUSED || (may_rest && now - r->enough_at >= SAMPLE)))
@@ -569,7 +599,8 @@ static unsigned int step_alone(struct rebuild *r, const struct rebuild_view *v, 
 		if (!needs_repair(r, v))
 			return DO_CARRY;
 	}
-	return now < r->retry_at ? 0 : begin_search(r, v, now);
+	actions = must_save(r, v, now) ? DO_SAVE : 0;
+	return actions | (now < r->retry_at ? 0 : begin_search(r, v, now));
 }
 
 static void observe(struct rebuild *r, const struct rebuild_view *v, uint64_t now)
@@ -586,6 +617,8 @@ static void observe(struct rebuild *r, const struct rebuild_view *v, uint64_t no
 	a->awaited |= v->wanted || v->needs_snapshot || v->log.policy != PAXOS_TRIM_AUTO;
 	if (a->instance && !a->lasted && trim != UINT64_MAX && trim > MAX(a->instance, v->position))
 		a->lasted = MAX(r->highest, trim) - a->instance;
+	if (phase == PHASE_TRANSFER && now - r->progress_at >= SAMPLE)
+		a->stalled = MAX(a->stalled, now - r->progress_at);
 	if (phase <= PHASE_TRANSFER && v->child_steps != r->progress) {
 		r->progress = v->child_steps;
 		r->progress_at = now;

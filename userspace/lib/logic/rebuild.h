@@ -88,6 +88,7 @@ enum rebuild_action {
 	DO_RECEIVE		= 1 << 11,
 	DO_ASK			= 1 << 12,	/* start a child for &rebuild.attempt */
 	DO_COUNT		= 1 << 13,	/* count the copies */
+	DO_SAVE			= 1 << 14,	/* ask the node's application for a snapshot */
 };
 
 /* The attempt to get a snapshot from one member. */
@@ -110,6 +111,7 @@ struct rebuild_attempt {
 	uint64_t instance;	/* of the state, 0 = not known yet */
 	uint64_t lasted;	/* the entries after it when a trim overtook it, 0 = none has */
 	uint64_t sent_at;
+	uint64_t stalled;	/* the longest time for which the transfer has stood still */
 	uint64_t fetched_at;
 	uint64_t goal;		/* &rebuild.highest at the end of the transfer, then of the load */
 };
@@ -125,7 +127,7 @@ struct rebuilt {
 struct rebuild_status {
 	enum rebuild_phase phase;
 	enum rebuild_obstacle obstacle;
-	uint32_t node;		/* the member that the obstacle names */
+	uint32_t node;		/* the member that the obstacle names, or else the source */
 	int error;		/* with OBSTACLE_SOURCE */
 };
 
@@ -153,6 +155,7 @@ struct rebuild {
 		uint64_t tried;		/* members that were asked since PHASE_WAITING */
 		uint64_t stateless;	/* those of them that have no state of any use */
 		uint64_t unsaving;	/* members whose save was awaited in vain */
+		uint64_t hung_wait;	/* the wait after the last transfer that hung */
 	} need;
 	struct rebuild_attempt attempt;
 	struct rebuilt result;
@@ -178,6 +181,7 @@ unsigned int rebuild_step(struct rebuild *r, const struct rebuild_view *v,
 bool rebuild_is_calm(const struct rebuild *r, const struct rebuild_view *v);
 bool rebuild_needs_state(const struct rebuild_view *v);
 uint32_t rebuild_share(const struct rebuild *r, bool filling, uint32_t setting, uint64_t now);
+uint64_t rebuild_start_prefix(const struct rebuild *r, const struct rebuild_view *v);
 void rebuild_note_prefix(struct rebuild *r, uint64_t prefix, uint64_t now);
 bool rebuild_sees_writes(const struct rebuild *r, uint64_t now);
 bool rebuild_may_plan(const struct rebuild *r, const struct trim_view *v,

@@ -88,8 +88,8 @@ uint64_t log_size_above(double least)
 /* Get the log for a rebuild of @ms while each ms fills @rate bytes, 0 = @log_size suffices. */
 uint64_t remedy_log_size(uint64_t log_size, double rate, uint64_t ms)
 {
-	/* A rebuild may use three quarters of the log. */
-	const double needed = rate * (double)ms * 4 / 3;
+	/* A rebuild may use three quarters of the log, less the eighth until the next position. */
+	const double needed = rate * (double)ms * 8 / 5;
 
 	return needed > (double)log_size ? log_size_above(needed) : 0;
 }

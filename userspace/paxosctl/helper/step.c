@@ -71,11 +71,11 @@ static void step_look(struct helper *h, const struct rebuild_event *e, struct re
  * Let the log go on after @own, which is ahead of it, or from lower down if the members keep older
  * entries. Without @own, only the mark shows the application afterwards.
  */
-static void step_install(struct helper *h, const struct snapshot *own)
+static void step_install(struct helper *h, const struct rebuild_view *v, const struct snapshot *own)
 {
 	struct snapshot start = { .fd = -1 };
-	int rc = own && h->machine.attempt.late ? -ENODATA :
-		 start_find(&h->start, &h->st, own ? own->instance : UINT64_MAX, &start);
+	int rc = start_find(&h->start, &h->st, own ? own->instance : UINT64_MAX,
+			    own ? rebuild_start_prefix(&h->machine, v) : 0, &start);
 	const struct snapshot *s = rc ? own : &start;
 
 	if (s && rc != -EAGAIN && !store_update(&h->st) && h->st.group.needs_snapshot) {
@@ -135,7 +135,7 @@ static struct rebuild_event step_act(struct helper *h, unsigned int actions,
 	if (actions & (DO_CARRY | DO_CARRY_PARTLY))
 		step_carry(h, actions & DO_CARRY_PARTLY);
 	if (actions & (DO_INSTALL | DO_INSTALL_BASE))
-		step_install(h, actions & DO_INSTALL ? s : NULL);
+		step_install(h, v, actions & DO_INSTALL ? s : NULL);
 	if (r->status.phase == PHASE_TRANSFER) {
 		h->child.shared->share = rebuild_share(r, v->log.filling, h->share, now_ms());
 		h->child.shared->t.gentle = !r->attempt.sent_at;
@@ -150,6 +150,8 @@ static struct rebuild_event step_act(struct helper *h, unsigned int actions,
 		m = plan_count(&h->st, &v->log, 0);
 		return (struct rebuild_event){ EVENT_COUNTED, trim_may_rest(&m) };
 	}
+	if (actions & DO_SAVE)
+		store_ask_save(&h->st);
 	rc = actions & DO_ASK ? child_begin(h) : 0;
 	return (struct rebuild_event){ rc ? EVENT_ANSWERED : EVENT_NONE, .error = rc };
 }

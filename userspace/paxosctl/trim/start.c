@@ -60,11 +60,13 @@ static int start_fetch(struct store *st, const struct paxosnl_member *member, ui
  * @start: state of the search; zero it when the node has caught up
  * @st: the node, which needs a snapshot
  * @before: instance of the node's own snapshot
+ * @prefix: members with a lower decided prefix are left out
  * @s: set to a snapshot of a lower instance, without a state
  *
  * Return: 0; -ENODATA if the node must begin after its own snapshot; -EAGAIN to ask again later.
  */
-int start_find(struct start *start, struct store *st, uint64_t before, struct snapshot *s)
+int start_find(struct start *start, struct store *st, uint64_t before, uint64_t prefix,
+	       struct snapshot *s)
 {
 	const uint64_t after = st->group.prefix;
 	uint64_t unknown = UINT64_MAX;
@@ -81,7 +83,7 @@ int start_find(struct start *start, struct store *st, uint64_t before, struct sn
 	start->since = start->since ? : now_ms();
 	/* @unknown is the trim point of a member that may yet answer. */
 	while (rc && (m = start_next(&sv, after, before)) && m->trim <= unknown) {
-		rc = start_fetch(st, m, before, s);
+		rc = m->prefix < prefix ? -ENODATA : start_fetch(st, m, before, s);
 		if (rc && rc != -ENODATA && now_ms() - start->since < START_PATIENCE)
 			unknown = m->trim;
 	}

@@ -82,7 +82,8 @@ struct start {
 	uint64_t since;
 };
 
-int start_find(struct start *start, struct store *st, uint64_t before, struct snapshot *s);
+int start_find(struct start *start, struct store *st, uint64_t before, uint64_t prefix,
+	       struct snapshot *s);
 
 /* copies.c */
 
