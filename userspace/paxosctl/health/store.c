@@ -134,6 +134,8 @@ static bool check_loss(struct health *h, const struct rebuild_view *v)
 	};
 	const struct remedy remedy = state_find_remedy(&h->st, v, h->closed);
 	const enum state_loss loss = remedy.loss;
+	const bool has_source = loss == STATE_COMES && h->has_rebuild &&
+				h->rebuild.phase > PHASE_ASKING;
 	static char text[ERROR_MAX];
 
 	/* The application has its state, and is about to report its position again. */
@@ -143,7 +145,8 @@ static bool check_loss(struct health *h, const struct rebuild_view *v)
 		found_warning(h, IS_STATE_ALONE, 0,
 			      "only this host has the state of the application: run it on a second host");
 	else if (loss)
-		found_fault(h, losses[loss].kind, remedy.node, "%s", losses[loss].text);
+		found_fault(h, losses[loss].kind, has_source ? h->rebuild.node : remedy.node, "%s",
+			    losses[loss].text);
 	if (remedy.new_journal) {
 		finding_remedy(h, &h->finding[h->count - 1], text);
 		strcat(text, ", or follow \"Replace a disk\" in the manual here");
