@@ -20,6 +20,7 @@ paxos-core := \
 	kmod/core/leader/follow.o \
 	kmod/core/leader/heartbeat.o \
 	kmod/core/leader/leader.o \
+	kmod/core/leader/notice.o \
 	kmod/core/leader/quiesce.o \
 	kmod/core/leader/stall.o \
 	kmod/core/leader/stream.o \

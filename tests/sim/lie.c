@@ -203,6 +203,21 @@ static uint8_t costs_of_copy(uint8_t type)
 	}
 }
 
+static bool offers_pair(const struct paxos_msg *msg)
+{
+	return (msg->type == PAXOS_WIRE_ACCEPT && msg->accept.voted) ||
+	       (msg->type == PAXOS_WIRE_BARRIER && msg->barrier.loyal);
+}
+
+/* The flags VOTED and LOYAL stand for a vote and for a promise. */
+static bool has_false_pair(const struct paxos_msg *msg, const struct lie_datagram *real)
+{
+	struct paxos_entry entry[PAXOS_ENTRIES_MAX];
+	struct paxos_msg truth;
+
+	return offers_pair(msg) && decode(real, &truth, entry) && !offers_pair(&truth);
+}
+
 /*
  * Make a lie out of the datagram @real of @sender. If the decoder refuses all attempts, as it does
  * for padding, the lie has the same effect as a loss.
@@ -236,7 +251,7 @@ static void tell(struct sim *sim, const struct lie_datagram *real, uint8_t sende
 	if (i == TRIES)
 		return sim_note(sim, "the decoder refuses the lie");
 	lie.costs = falsify_costs(&d, real) | (liar != sender ? costs_of_copy(type) : 0) |
-		    (has_false_entry(sim, &msg, real) ? LIE_FACT : 0);
+		    (has_false_entry(sim, &msg, real) || has_false_pair(&msg, real) ? LIE_FACT : 0);
 	/* The batch number at the end of an ACCEPTED is like that of a HELLO. */
 	if (msg.type == PAXOS_WIRE_ACCEPTED && msg.accepted.batch &&
 	    msg.accepted.batch > sim_node(sim, liar)->core.batch)

@@ -183,6 +183,7 @@ static void add_fields(struct text *text, const struct paxos_msg *msg)
 	case PAXOS_WIRE_ACCEPT:
 	case PAXOS_WIRE_FAST_ACCEPT:
 		add_ballot(text, msg->accept.ballot);
+		add(text, "%s", msg->accept.voted ? ", voted" : "");
 		break;
 	case PAXOS_WIRE_ANY:
 		add_ballot(text, msg->any.ballot);
@@ -213,6 +214,7 @@ static void add_fields(struct text *text, const struct paxos_msg *msg)
 		break;
 	case PAXOS_WIRE_BARRIER:
 		add_ballot(text, msg->barrier.ballot);
+		add(text, "%s", msg->barrier.loyal ? ", loyal" : "");
 		if (msg->barrier.answer)
 			add(text, ", up to %llu", (unsigned long long)msg->barrier.point);
 		break;

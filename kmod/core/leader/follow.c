@@ -15,6 +15,7 @@ static void tell_leader(struct paxos_core *core, u64 ballot, u8 successor, struc
 	struct paxos_note *note = paxos_outbox_note(ob, PAXOS_NOTE_LEADER);
 
 	core->leader.ballot = ballot;
+	core->leader.announced = 0;
 	paxos_core_send_hello(core, paxos_core_members(core), false, ob);
 	if (!note)
 		return;

@@ -136,6 +136,7 @@ static void send_from(struct paxos_core *core, u64 first, struct paxos_outbox *o
 {
 	struct paxos_grant *g = &core->grant;
 
+	g->announce.busy = g->announce.due_at || first > core->log.prefix + 1;
 	paxos_quiesce_wake(core);
 	paxos_acceptor_answer_range(core, core->config.node, g->ballot, first, g->next, ob);
 	paxos_stream_send_new(core, first, ob);

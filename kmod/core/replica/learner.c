@@ -29,7 +29,7 @@ static void note_chosen(struct paxos_core *core, struct paxos_slot *slot, struct
  *
  * The caller knows that the value is chosen for one of these reasons:
  *
- * - This node has counted a quorum of votes for the value. P18
+ * - This node has counted a quorum of votes for the value. P18, P18b
  * - This node voted for the value at some ballot, and a member announced a decision at the same
  *   ballot. P18a
  * - A member sent the value as a chosen one.
@@ -79,6 +79,8 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 	bool complete = s == core->log.prefix + 1 && upto == d->upto;
 	struct paxos_slot *slot = NULL;
 
+	if (d->ballot == core->leader.ballot)
+		core->leader.announced = max(core->leader.announced, d->upto);
 	if (d->upto <= core->log.prefix)
 		return PAXOS_REASON_DUPLICATE;
 	if (!paxos_ballot_is_classic(d->ballot))

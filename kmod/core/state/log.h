@@ -15,6 +15,8 @@
  * @ballot: the ballot, 0 = this node counts no votes for the instance
  * @id: id of the value
  * @voters: voters that voted, as a mask in which bit n - 1 stands for node n
+ *
+ * If another node owns @ballot, the tally only says that this owner's vote is durable. P18b
  */
 struct paxos_tally {
 	u64 ballot;

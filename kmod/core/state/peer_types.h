@@ -182,6 +182,7 @@ struct paxos_flows {
  * @awaits: lowest instance for which a program at the member may wait; valid if the member is in
  *	&paxos_announcements.waiting
  * @awaits_last: highest such instance. The fields below are only for voters.
+ * @noticed: all instances up to this one have had a notice, or are at most @told
  * @next: instance of the next ACCEPT
  * @offset: bytes of that instance's value that earlier ACCEPTs have had as parts
  * @batch: first instance of the last ACCEPT, whose fragments may still wait
@@ -198,6 +199,7 @@ struct paxos_stream {
 	u64 told;
 	u64 awaits;
 	u64 awaits_last;
+	u64 noticed;
 	u64 next;
 	u32 offset;
 	u64 batch;

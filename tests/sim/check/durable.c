@@ -133,6 +133,10 @@ static void leave(struct sim *sim, struct sim_node *node, const struct paxos_msg
 		for (i = 0; i < msg->n_entries; i++)
 			check_vote(sim, node, saved, &msg->entry[i], msg->accepted.ballot);
 		return;
+	case PAXOS_WIRE_ACCEPT:
+		for (i = 0; msg->accept.voted && i < msg->n_entries; i++)
+			check_vote(sim, node, saved, &msg->entry[i], msg->accept.ballot);
+		return;
 	case PAXOS_WIRE_HELLO:
 		if (msg->hello.saved > saved->prefix)
 			sim_fail(sim, "durable: node %u reports a prefix that is not on its disk",

@@ -124,6 +124,7 @@ struct heard {
  * @n_beats: number of heartbeats
  * @beat_answered: the latest heartbeat that each voter has answered, by node id - 1. The heartbeat
  *	is given as its event number from @beat. Answers that report a higher ballot are ignored.
+ *	A question that stands for an answer is given as the event in which it was made.
  */
 struct attempt {
 	struct attempt *next;
