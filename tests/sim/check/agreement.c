@@ -68,6 +68,19 @@ static void make(struct sim *sim, struct sim_node *node, const struct paxos_msg 
 	}
 }
 
+/* P18b: a node may count a vote that is on its disk, although a crash has kept it from leaving. */
+static void count_unsent(struct sim *sim, struct sim_node *node, uint64_t instance)
+{
+	struct paxos_entry vote = { .instance = instance };
+	struct paxos_msg msg = { .type = PAXOS_WIRE_ACCEPTED, .n_entries = 1, .entry = &vote };
+
+	msg.accepted.ballot = durable_vote(sim, node, instance, &vote.id);
+	if (!msg.accepted.ballot)
+		return;
+	history_leave(sim, node, &msg);
+	leave(sim, node, &msg);
+}
+
 static void state(struct sim *sim, struct sim_node *node)
 {
 	const struct paxos_log *log = &node->core.log;
@@ -84,6 +97,8 @@ static void state(struct sim *sim, struct sim_node *node)
 
 		if (!slot || !slot->chosen)
 			continue;
+		if (!is_chosen(sim, node, s, &slot->chosen->id))
+			count_unsent(sim, node, s);
 		if (is_chosen(sim, node, s, &slot->chosen->id))
 			history_group(sim, node)->instance[s].known = true;
 		else

@@ -84,6 +84,19 @@ uint64_t durable_seen(const struct sim *sim, const struct sim_node *node,
 	return saved ? saved->seen[member->id - 1] : 0;
 }
 
+/* Get the ballot of the vote on the disk of @node, 0 = none, and set @id to its value. */
+uint64_t durable_vote(const struct sim *sim, const struct sim_node *node, uint64_t instance,
+		      struct paxos_vid *id)
+{
+	const struct saved *saved = sim->history->saved[node->id - 1];
+
+	if (!saved || node->old || instance > SIM_INSTANCES ||
+	    saved->slot[instance].ballot == UINT64_MAX)
+		return 0;
+	*id = saved->slot[instance].id;
+	return saved->slot[instance].ballot;
+}
+
 static void check_vote(struct sim *sim, const struct sim_node *node, const struct saved *saved,
 		       const struct paxos_entry *e, uint64_t ballot)
 {

@@ -288,6 +288,8 @@ void history_free(struct sim *sim);
 void history_begin(struct sim *sim, struct sim_node *node);
 void history_restart(struct sim *sim, struct sim_node *node);
 void durable_saved(struct sim *sim, const struct sim_node *node, const uint8_t *batch);
+uint64_t durable_vote(const struct sim *sim, const struct sim_node *node, uint64_t instance,
+		      struct paxos_vid *id);
 void history_adopt(struct sim *sim, struct sim_node *node);
 void history_receive(struct sim *sim, struct sim_node *node, const struct paxos_header *header,
 		     const struct paxos_msg *msg);
