@@ -226,6 +226,7 @@ static void accept_short(struct bed *bed)
 	bed->msg.accept.ballot = BALLOT;
 	bed->msg.accept.decided = (struct paxos_decided){ BALLOT, 3, 5 };
 	bed->msg.accept.again = true;
+	bed->msg.accept.voted = true;
 	carry_bytes(bed, add_entry(bed, 6, BALLOT), 5);
 	carry_bytes(bed, add_entry(bed, 7, BALLOT), 0);
 	add_entry(bed, 9, BALLOT)->length = PAXOS_VALUE_MAX;
@@ -505,6 +506,7 @@ static void barrier_ask(struct bed *bed)
 {
 	bed->msg.barrier.ballot = BALLOT;
 	bed->msg.barrier.number = 1;
+	bed->msg.barrier.loyal = true;
 }
 
 static void barrier_max(struct bed *bed)
@@ -1082,7 +1084,7 @@ static const struct wrong_field wrong_fields[] = {
 	  B(accept, decided.upto), 2, PAXOS_REASON_FIELD },
 	{ "ACCEPT with nonzero padding", PAXOS_WIRE_ACCEPT,
 	  BYTE(offsetof(struct paxos_wire_accept, pad) + 4), 1, PAXOS_REASON_PADDING },
-	{ "ACCEPT with an unknown flag", PAXOS_WIRE_ACCEPT, B(accept, flags), 8,
+	{ "ACCEPT with an unknown flag", PAXOS_WIRE_ACCEPT, B(accept, flags), 16,
 	  PAXOS_REASON_FIELD },
 	{ "ACCEPT with an entry at another ballot", PAXOS_WIRE_ACCEPT, E(accept, 0, 0, ballot),
 	  BALLOT - (1ULL << PAXOS_BALLOT_COUNTER_SHIFT), PAXOS_REASON_FIELD },
@@ -1207,7 +1209,9 @@ static const struct wrong_field wrong_fields[] = {
 	  PAXOS_REASON_FIELD },
 	{ "BARRIER with point U64_MAX", PAXOS_WIRE_BARRIER, B(barrier, point), U64_MAX,
 	  PAXOS_REASON_FIELD },
-	{ "BARRIER with an unknown flag", PAXOS_WIRE_BARRIER, B(barrier, flags), 2,
+	{ "BARRIER with an unknown flag", PAXOS_WIRE_BARRIER, B(barrier, flags), 4,
+	  PAXOS_REASON_FIELD },
+	{ "BARRIER, a loyal answer", PAXOS_WIRE_BARRIER, B(barrier, flags), 3,
 	  PAXOS_REASON_FIELD },
 	{ "BARRIER with nonzero padding", PAXOS_WIRE_BARRIER,
 	  BYTE(offsetof(struct paxos_wire_barrier, pad)), 1, PAXOS_REASON_PADDING },
@@ -1235,6 +1239,8 @@ static const struct wrong_field wrong_fields[] = {
 	{ "FEATURES with padding", PAXOS_WIRE_FEATURES, B(features, pad[6]), 1,
 	  PAXOS_REASON_PADDING },
 	{ "FAST_ACCEPT with a flag", PAXOS_WIRE_FAST_ACCEPT, B(accept, flags), 1,
+	  PAXOS_REASON_FIELD },
+	{ "FAST_ACCEPT with VOTED", PAXOS_WIRE_FAST_ACCEPT, B(accept, flags), 8,
 	  PAXOS_REASON_FIELD },
 	{ "FAST_ACCEPT of a change", PAXOS_WIRE_FAST_ACCEPT, E(accept, 0, 0, kind),
 	  PAXOS_KIND_MEMBERSHIP, PAXOS_REASON_FIELD },
