@@ -189,8 +189,8 @@ static void vote_for_another_value_does_not_count(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_vote(node, 2, ballot, 2, v), PAXOS_REASON_STALE);
 	KUNIT_EXPECT_EQ(test, cluster_vote(node, 2, ballot + (2ULL << PAXOS_BALLOT_COUNTER_SHIFT),
 					   1, v), PAXOS_REASON_STALE);
-	/* In a classic round, a node counts only votes at its own ballots. */
-	KUNIT_EXPECT_EQ(test, cluster_vote(node, 2, paxos_ballot_make(9, 2, true), 1, v),
+	/* In a classic round, the ballot must belong to the receiver or the sender. */
+	KUNIT_EXPECT_EQ(test, cluster_vote(node, 2, paxos_ballot_make(9, 3, true), 1, v),
 			PAXOS_REASON_NOT_OWNER);
 	KUNIT_EXPECT_TRUE(test, is_open(node, 1));
 }
