@@ -179,6 +179,16 @@ static void put_fast(const struct paxos_core *core)
 	put(0);
 }
 
+static void put_notices(const struct paxos_core *core)
+{
+	const struct paxos_grant *g = &core->grant;
+	unsigned int i;
+
+	put(g->announce.unnoticed << 1 | g->announce.busy);
+	for (i = 0; g->ballot && i < setup.nodes; i++)
+		put(core->peer[i].stream.told << 32 | core->peer[i].stream.noticed);
+}
+
 static void put_core(const struct paxos_core *core)
 {
 	put((u64)core->state << 8 | core->config.incarnation[1]);
@@ -195,8 +205,10 @@ static void put_core(const struct paxos_core *core)
 	if (core->catchup.target > core->log.prefix)
 		put_catchup(&core->catchup);
 	put_peers(core);
-	if (setup.fast)
+	if (has_leader())
 		put_fast(core);
+	if (setup.pairs)
+		put_notices(core);
 }
 
 /* Sort the promises by node, because their order makes no difference. */

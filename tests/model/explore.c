@@ -17,6 +17,8 @@
  *	all		nodes that prepare all instances
  *	fast		nodes that submit in a fast round of node 1, whose digit in "rounds" must
  *			then be 0
+ *	pairs		if 1, node 1 leads and submits a value, and the followers count pairs. Its
+ *			digit in "rounds" must be 0, and so must that of one follower.
  *	messages	voting, refusing, deciding, learning, greeting, returning or all (default:
  *			all except HELLO and INIT)
  *	durable		nodes with a journal
@@ -299,6 +301,33 @@ static bool search(void)
 	return true;
 }
 
+/* Does a node know a decision that it has not proposed, and that no other can have told it? */
+static bool has_counted_pair(const u32 *state)
+{
+	unsigned int i, knowing = 0;
+
+	for (i = 0; i < setup.nodes; i++) {
+		const struct node *node = node_get(state[i]);
+		const struct history *h = history_get(node->history);
+
+		if (h->decided || (node->claims && h->accepts))
+			return false;
+		knowing += node->claims && (i >= PROPOSERS_MAX || !setup.rounds[i]);
+	}
+	return knowing;
+}
+
+static void report_pairs(bool complete)
+{
+	u32 id, n = 0;
+
+	for (id = 0; id < n_states; id++)
+		n += has_counted_pair(state_at(id));
+	printf("; %u states in which only a pair has decided", n);
+	if (!n && complete && !verdict[0])
+		violated("no follower has counted a pair, so the search proves nothing");
+}
+
 static u64 number(const char *text)
 {
 	char *end;
@@ -394,6 +423,8 @@ static void set(const char *key, const char *value)
 		setup.quorum_2 = (u8)number(value);
 	else if (!strcmp(key, "fast"))
 		setup.fast = node_set(value);
+	else if (!strcmp(key, "pairs"))
+		setup.pairs = number(value);
 	else if (!strcmp(key, "limit"))
 		setup.limit = (u32)number(value);
 	else if (!strcmp(key, "twins"))
@@ -432,6 +463,8 @@ int main(int argc, char **argv)
 		setup.voters = (1ULL << setup.nodes) - 1;
 	if (setup.fast && (setup.rounds[0] || setup.fast & setup.crash))
 		die("explore: with fast, node 1 must have no rounds, and no submitter may crash");
+	if (setup.pairs && (setup.rounds[0] || setup.fast))
+		die("explore: with pairs, node 1 must have no rounds, and no node may be fast");
 	if (setup.fast)
 		setup.pinned = FAST_INSTANCE;
 	node_bootstrap(first);
@@ -447,6 +480,8 @@ int main(int argc, char **argv)
 	       moves, message_count());
 	if (setup.twins)
 		printf("; %u steps checked with a twin", twins);
+	if (setup.pairs)
+		report_pairs(complete);
 	if (!(history_chosen() >> 8 * !!setup.fast) && complete)
 		violated("no value was chosen in any state, so the search proves nothing");
 	printf("\n%s\n", verdict[0] ? verdict :

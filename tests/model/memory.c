@@ -55,9 +55,10 @@ void memory_boot(u8 node, u8 starts)
 		.quorum_1 = setup.quorum_1,
 		.quorum_2 = setup.quorum_2,
 		.fast = setup.fast,
-		.heartbeat = setup.fast ? 10 : 0,
-		.timeout_min = setup.fast ? 50 : 0,
-		.timeout_max = setup.fast ? 100 : 0,
+		.heartbeat = has_leader() ? 10 : 0,
+		.timeout_min = has_leader() ? 50 : 0,
+		.timeout_max = has_leader() ? 100 : 0,
+		.release.features = setup.pairs ? PAXOS_FEATURE_PAIR | PAXOS_FEATURE_BATCH : 0,
 		.boot = 1,
 		.incarnation = { node, starts },
 	};
@@ -545,7 +546,8 @@ static void normalize_leader(struct paxos_core *core)
 		return;
 	g->heartbeat.due_at = NEVER;
 	g->streams.retry_at = NEVER;
-	g->announce.due_at = NEVER;
+	/* A leader whose announcement is due counts as busy, and leaves out notices. */
+	g->announce.due_at = setup.pairs ? 0 : NEVER;
 	g->fast.due_at = g->fast.due_at ? NEVER : 0;
 	g->fast.timeouts = 0;
 	g->fast.penalty = 0;
@@ -575,7 +577,7 @@ void memory_normalize(void)
 	}
 	for (i = 0; i < setup.nodes; i++)
 		core->peer[i].heard_at = NOW;
-	if (setup.fast)
+	if (has_leader())
 		normalize_leader(core);
 	normalize_proposer();
 }
@@ -615,8 +617,31 @@ void memory_scrub(void)
 	mem.crashes = 0;
 	mem.starts = 2;
 	mem.started = false;
+	mem.guesses = false;
 	proposer_init(&mem.proposer, 1);
 	memory_normalize();
+}
+
+/*
+ * Show the checks the votes that the journal has restored, as messages that no other node gets.
+ * Such a vote is durable and may complete a pair, even if the crash came before its ACCEPTED.
+ */
+void memory_show_votes(void)
+{
+	struct paxos_entry entry = { .instance = 1 };
+	struct paxos_out out = {
+		.msg = { .type = PAXOS_WIRE_ACCEPTED, .n_entries = 1, .entry = &entry },
+	};
+
+	for (; entry.instance <= mem.core.log.top; entry.instance++) {
+		const struct paxos_slot *slot = paxos_log_find(&mem.core.log, entry.instance);
+
+		if (!slot || !slot->vval || slot->chosen)
+			continue;
+		entry.id = slot->vval->id;
+		out.msg.accepted.ballot = slot->vbal;
+		take_message(&out);
+	}
 }
 
 static bool wants_own_promise(void)

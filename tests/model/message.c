@@ -151,6 +151,8 @@ const char *message_text(u32 id)
 	default:
 		break;
 	}
+	if (msg->type == PAXOS_WIRE_ACCEPT && msg->accept.voted)
+		n += snprintf(text + n, sizeof(text) - (size_t)n, ", VOTED");
 	if (msg->type == PAXOS_WIRE_REFUSED)
 		n += snprintf(text + n, sizeof(text) - (size_t)n, ", promised %s, reason %u",
 			      ballot_text(msg->refused.highest), msg->refused.reason);

@@ -54,6 +54,7 @@
  * @quorum_2: size of a phase 2 quorum, 0 = a majority
  * @fast: nodes that submit a value, bit node - 1 for each. If not 0, node 1 leads and has opened a
  *	span of one instance, FAST_INSTANCE.
+ * @pairs: the nodes have PAXOS_FEATURE_PAIR, and node 1 leads and submits a value
  * @limit: number of states after which the search stops
  * @twins: check that memories with the same canonical form (see canon.c) behave in the same way
  */
@@ -73,11 +74,17 @@ struct setup {
 	u8 quorum_1;
 	u8 quorum_2;
 	u64 fast;
+	bool pairs;
 	u32 limit;
 	bool twins;
 };
 
 extern struct setup setup;
+
+static inline bool has_leader(void)
+{
+	return setup.fast || setup.pairs;
+}
 
 /**
  * enum event - events of a node
@@ -168,6 +175,7 @@ void memory_lead(bool grant);
 void memory_event(u32 event);
 void memory_normalize(void);
 void memory_scrub(void);
+void memory_show_votes(void);
 u32 memory_specials(void);
 
 /* Messages that the current event has sent, in order. */

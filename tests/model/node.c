@@ -69,8 +69,8 @@ static u32 moves_room;
 static struct table lists;
 
 /*
- * With fast rounds, node 1 is made the leader before the search begins. This variable holds the
- * number of messages that were sent up to that point. It is 0 without fast rounds.
+ * With fast rounds or pairs, node 1 is made the leader before the search begins. This variable
+ * holds the number of messages that were sent up to that point. It is 0 without a leader.
  */
 static u32 prologue;
 
@@ -199,13 +199,22 @@ static u32 intern_scrubbed(void)
 	return id;
 }
 
+static u32 restore(u8 node, u32 own)
+{
+	if (setup.pairs) {
+		load(node, owns[own].image);
+		memory_show_votes();
+	}
+	return own;
+}
+
 /* Load a saved memory, and run an event on it. Returns the number of the resulting memory. */
 static u32 step_from(u8 node, const struct image *image, u32 event)
 {
 	load(node, image);
 	n_sent = 0;
 	if (event == EVENT_CRASH)
-		return mem.core.volatile_store ? fresh_own[node - 1] : mem.back;
+		return mem.core.volatile_store ? fresh_own[node - 1] : restore(node, mem.back);
 	if (event == EVENT_SUBMIT)
 		mem.back_submitted = intern_scrubbed();
 	run_event(event);
@@ -307,7 +316,7 @@ static void try_event(u32 state, u32 event)
  * Returns true if the search need not deliver @message to a node that is in @state. The search
  * skips two kinds of messages:
  *
- * - With fast rounds, the messages that were sent before the search began, when node 1 was made the
+ * - With a leader, the messages that were sent before the search began, when node 1 was made the
  *   leader. But the search does deliver ANY, the message that opens a span.
  * - HELLO and INIT, unless the sender or the receiver has restarted. A HELLO also contains the
  *   sender's decided prefix, but the prefix has no effect on votes.
@@ -426,17 +435,10 @@ static void queue_sent(void)
 	queued += n_sent;
 }
 
-/*
- * Make node 1 the leader, and let it open a span. The span ends at FAST_INSTANCE, because log.limit
- * forbids the use of higher instances.
- */
-static void open_span(void)
+static void elect_leader(void)
 {
-	u8 node;
 	int grant;
 
-	for (node = 1; node <= setup.nodes; node++)
-		base[node - 1].core.log.limit = FAST_INSTANCE;
 	for (grant = 0; grant < 2; grant++) {
 		mem = base[0];
 		n_sent = 0;
@@ -444,6 +446,20 @@ static void open_span(void)
 		queue_sent();
 		exchange(0);
 	}
+	prologue = message_count();
+}
+
+/*
+ * Make node 1 the leader, and let it open a span. The span ends at FAST_INSTANCE, because log.limit
+ * forbids the use of higher instances.
+ */
+static void open_span(void)
+{
+	u8 node;
+
+	for (node = 1; node <= setup.nodes; node++)
+		base[node - 1].core.log.limit = FAST_INSTANCE;
+	elect_leader();
 	for (node = 1; node <= setup.nodes; node++) {
 		struct paxos_slot *slot;
 
@@ -460,7 +476,6 @@ static void open_span(void)
 		paxos_log_advance(&mem.core.log, mem.core.descent.origin, 0);
 		base[node - 1] = mem;
 	}
-	prologue = message_count();
 }
 
 static void init(void)
@@ -492,6 +507,8 @@ static void start_group(void)
 	exchange(~0ULL);
 	if (setup.fast)
 		open_span();
+	else if (setup.pairs)
+		elect_leader();
 	setup.types = types;
 	for (node = 1; node <= setup.nodes; node++)
 		if (base[node - 1].core.state != (setup.voters & paxos_node_bit(node) ?
@@ -519,7 +536,7 @@ void node_bootstrap(u32 first[NODES_MAX])
 		mem = base[node - 1];
 		mem.initialized = true;
 		mem.rounds = node > PROPOSERS_MAX ? 0 : (u8)setup.rounds[node - 1];
-		mem.guesses = setup.fast & bit;
+		mem.guesses = setup.fast ? setup.fast & bit : setup.pairs && node == 1;
 		mem.crashes = !!(setup.crash & bit);
 		mem.core.volatile_store = !(setup.durable & bit);
 		mem.submitted = mem.core.record;
