@@ -172,7 +172,8 @@ static int group_init_wait(struct ctl *ctl, struct paxosnl *events,
 			     "this node lost its memory and does not vote");
 			return EXIT_REFUSED;
 		}
-		if (now_ms() >= end)
+		/* A request that is still refused ends above, with its reason. */
+		if (accepted && now_ms() >= end)
 			break;
 		/* Check again after any event, or after INIT_RETRY if no event arrives. */
 		paxosnl_event_read(events, INIT_RETRY, group_ignore, NULL);
