@@ -12,6 +12,8 @@
 BYTES=30000		# of a value
 TURN=32			# so many values fill the log
 RATE=12			# values a second
+SHORT_RATE=2		# values of one byte a second, at each further host
+STRETCH=4		# see rebuild_begin
 options=("${small[@]}")
 prepare=:		# runs before the servers start
 
@@ -37,7 +39,7 @@ begin() {
 	done
 	start_writer "${others[0]}" "$BYTES" "$RATE"
 	for i in "${others[@]:1}"; do
-		start_writer "$i" 1 2
+		start_writer "$i" 1 "$SHORT_RATE"
 	done
 }
 
@@ -67,11 +69,11 @@ end_writers() {
 
 # turns COUNT: let the writes fill the log so often
 turns() {
-	local goal
+	local goal all=$((RATE + SHORT_RATE * (${#nodes[@]} - 2)))
 
-	goal=$(($(field "${others[0]}" prefix) + $1 * TURN * (RATE + 2 * ${#nodes[@]} - 4) / RATE))
+	goal=$(($(field "${others[0]}" prefix) + $1 * TURN * all / RATE))
 	pause $(($1 * TURN / RATE))
-	wait_for 30 slowly prefix_reached "$victim" $goal
+	wait_for $((30 * STRETCH)) slowly prefix_reached "$victim" $goal
 }
 
 serves() {
@@ -85,7 +87,7 @@ keys() {
 
 end() {
 	end_writers
-	wait_for 60 serves "$victim"
+	wait_for $((60 * STRETCH)) serves "$victim"
 	[ "$(keys "$victim")" = "$(keys "${others[0]}")" ]
 	works "${nodes[@]}"
 }
@@ -93,7 +95,7 @@ end() {
 # The victim's rebuild is too slow for the log, until all hosts follow the advice of health.
 returns_with_the_named_size() {
 	take_named_size "$victim" "${nodes[@]}"
-	wait_for 90 serves "$victim"
+	wait_for $((90 * STRETCH)) serves "$victim"
 	[ "$(leader_at "${others[0]}")" != "$victim" ] || fail "the host has led during its rebuild"
 }
 
@@ -121,13 +123,13 @@ returns_at_once() {
 
 	# The victim then needs a state, whatever it keeps of the last one.
 	before=$(field "$victim" prefix)
-	wait_for 90 slowly eval '[ "$(field "$victim" trim)" -gt "$before" ]'
+	wait_for $((90 * STRETCH)) slowly eval '[ "$(field "$victim" trim)" -gt "$before" ]'
 	[ "$role" != leader ] || wait_for 30 takes_lead "$victim"
 	: >"helper.$victim"
 	: >"application.$victim"
 	began=$SECONDS
 	"$1"
-	wait_for 90 serves "$victim"
+	wait_for $((90 * STRETCH)) serves "$victim"
 	note "$1: back after $((SECONDS - began)) s"
 	[ "$(grep -c '^fetches' "helper.$victim")" = 1 ]
 	[ "$(leader_at "${others[0]}")" != "$victim" ] || fail "the host has led during its rebuild"
@@ -207,8 +209,18 @@ slow_backup() {
 }
 
 # rebuild_begin HOST...
+#
+# In the host's time, an emulated guest with three hosts is saturated by six values a second. A trim
+# then waits for a CPU longer than the log lasts. So the writes and the link are STRETCH times
+# slower there, which keeps the turns of the log that a transfer takes.
 rebuild_begin() {
 	modprobe -a sch_tbf dm_delay
-	LIMIT=300
+	if [ "${CPUS:-1}" = 1 ]; then
+		STRETCH=1
+	else
+		RATE=$((RATE / STRETCH)) SHORT_RATE=1
+		options+=("${patient[@]}")
+	fi
+	LIMIT=$((300 * STRETCH))
 	hosts_begin "$@"
 }
