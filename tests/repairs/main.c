@@ -31,6 +31,7 @@ static const uint64_t rare_seeds[] = {
 	34584,			/* the lowest trim point is more than a log below the last store */
 	153740,			/* the log lasts for a load, but not until the next position */
 	177873, 179434,		/* a transfer is overtaken while it hangs */
+	16057,			/* a member asks for a later state than the source has saved */
 };
 
 struct world w;
