@@ -305,6 +305,7 @@ static void any_body(struct paxos_msg *m)
 		FLAG(m->accept, more);
 		FLAG(m->accept, kept);
 		FLAG(m->accept, again);
+		FLAG(m->accept, voted);
 		return any_entries(m);
 	case PAXOS_WIRE_ACCEPTED:
 		return any_accepted(m);
@@ -340,6 +341,7 @@ static void any_body(struct paxos_msg *m)
 		ANY(m->barrier, number);
 		ANY(m->barrier, point);
 		FLAG(m->barrier, answer);
+		FLAG(m->barrier, loyal);
 		return;
 	case PAXOS_WIRE_SUBMIT:
 		ANY(m->submit, ballot);
