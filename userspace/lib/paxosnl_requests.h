@@ -1396,8 +1396,8 @@ int paxosnl_group_recover(struct paxosnl *nl, const char *name, uint64_t *prefix
  * Save a snapshot first. Without a snapshot, a program that starts later lacks the sessions that it
  * needs to apply each value once. Also, a node that lacks the trimmed instances cannot catch up.
  *
- * Return: 0; -ERANGE if @to is not decided yet; -EBUSY if @force is false and no quorum of the
- * voters is known to have the log up to @to; or another negative errno.
+ * Return: 0; -ERANGE if @to is not decided yet; -EBUSY if @force is false and the leader or a
+ * quorum of the voters is not known to have the log up to @to; or another negative errno.
  */
 int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
 		       bool force);
