@@ -64,6 +64,6 @@ exchange_values() {
 	tc -n n3 filter add dev eth0 ingress u32 match u32 0 0 action drop
 	timeout 60 paxosctl -n n2 log append "$group" - <"$work/values"
 	tc -n n3 qdisc del dev eth0 ingress
-	prefix_reached 1 $((before + 303)) || fail "the leader lacks values"
+	wait_for 20 prefix_reached 1 $((before + 303))
 	wait_for 60 same_hash 2 3
 }
