@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """
 The main test that tests/machines/powercut runs. This program is the client. It sends values to
-"paxosctl propose" in one machine, and keeps the acknowledgements outside of all machines. In each
+"paxosctl propose" in each machine, and keeps the acknowledgements outside of all machines. In each
 machine, examples/kv.c applies the values and saves snapshots, and the helper trims the log. While
 values are in flight, this program kills the QEMU processes of one machine, of a majority, or of all
 machines. Then it starts those machines again. The program exits with 1 if an acknowledged value is
@@ -10,6 +10,7 @@ missing afterwards, if a node has trimmed more than its snapshot covers, or if t
 the nodes differ. machine.py explains the arguments.
 """
 import base64
+import itertools
 import json
 import os
 import random
@@ -18,7 +19,7 @@ import time
 
 from machine import COUNT, DIRECTORY, NODES, PATIENCE, SEED, Machine, boot, start, wait_until
 
-IN_FLIGHT = 16      # values without an acknowledgement
+IN_FLIGHT = 18 // len(NODES)    # values of each client without an acknowledgement
 SAVES = 1 / 20      # share of the values that make the application save a snapshot
 
 
@@ -46,37 +47,62 @@ def restart(victims):
     start_programs(victims)
 
 
+class Client:
+    """Proposes values at one machine, and notes their acknowledgements."""
+
+    def __init__(self, machine: Machine) -> None:
+        self.machine = machine
+        self.waiting: list[str] = []
+        machine.run(f'(paxosctl propose g - timeout {PATIENCE}000 <>/client >&0 2>&0 & '
+                    'echo $! >/client.pid)')
+
+    def note(self, answer: str) -> None:
+        instance, value = int(answer.removeprefix('instance ')), self.waiting.pop(0)
+        if acknowledged.setdefault(instance, value) != value:
+            sys.exit(f'LOST: instance {instance} was acknowledged twice')
+
+    def propose(self, value: str) -> None:
+        if len(self.waiting) >= IN_FLIGHT:
+            self.note(self.machine.client.receive())
+        self.waiting.append(value)
+        self.machine.client.send(value)
+
+    def finish(self) -> None:
+        while self.waiting:
+            self.note(self.machine.client.receive())
+        self.machine.run('kill -KILL $(cat /client.pid)')   # after SIGTERM it would print an error
+
+
 def cut_under_load(draw, cut, victims):
     """
     Propose values until a victim has trimmed some of them, and cut the power a little later.
-    Returns a dict that maps instances to their acknowledged values.
+    Returns the clients that still run.
     """
-    machine, values, answers = victims[0], [], []
-    begin = machine.show('group show g')[0]['prefix']
+    begin = victims[0].show('group show g')[0]['prefix']
     more, pause, mix = draw.randrange(40), draw.random() * 0.02, random.Random(draw.random())
+    clients = {machine: Client(machine) for machine in machines}
+    turns = enumerate(itertools.cycle(list(clients.values())))
 
-    def propose(count):
-        for _ in range(count):
-            if len(values) >= IN_FLIGHT:
-                answers.append(machine.client.receive())
-            values.append('save' if mix.random() < SAVES else
-                          f'put {cut}.{len(values)} ' + 'x' * mix.choice([0, 0, 0, 500, 5000]))
-            machine.client.send(values[-1])
+    def propose(extra):
+        for number, client in itertools.islice(turns, IN_FLIGHT * len(machines) + extra):
+            client.propose('save' if mix.random() < SAVES else
+                           f'put {cut}.{number} ' + 'x' * mix.choice([0, 0, 0, 500, 5000]))
 
     def has_trimmed():
-        propose(IN_FLIGHT)
+        propose(0)
         return trim_point(victims[-1]) > begin
 
-    machine.run(f'(paxosctl propose g - timeout {PATIENCE}000 <>/client >&0 2>&0 &)')
     wait_until('a trim', has_trimmed)
-    propose(IN_FLIGHT + more)
+    propose(more)
     time.sleep(pause)
     for victim in victims:
         victim.power_off()
-    answers.extend(iter(machine.client.receive, ''))
     for victim in victims:
+        client = clients.pop(victim)
+        for answer in iter(victim.client.receive, ''):
+            client.note(answer)
         victim.check_kernel()
-    return {int(answer.removeprefix('instance ')): value for answer, value in zip(answers, values)}
+    return clients.values()
 
 
 def all_agree():
@@ -169,11 +195,11 @@ def main():
     start_programs(machines)
     settle()
     for cut in range(1, int(COUNT) + 1):
-        victims = draw.sample(machines, (3, 5, 1)[cut % 3])
-        for instance, value in cut_under_load(draw, cut, victims).items():
-            if acknowledged.setdefault(instance, value) != value:
-                sys.exit(f'LOST: instance {instance} was acknowledged twice')
+        victims = draw.sample(machines, (len(NODES) // 2 + 1, len(NODES), 1)[cut % 3])
+        survivors = cut_under_load(draw, cut, victims)
         restart(victims)
+        for client in survivors:
+            client.finish()
         settle()
         check_log(victims[-1])
         check_state(victims[-1:])

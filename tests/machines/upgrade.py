@@ -289,10 +289,30 @@ def check_versions():
                 member['node']: member.get('version') for member in host.show('member show g')})
 
 
+def check_barriers() -> None:
+    for host in hosts:
+        last = max(acknowledged.copy())
+        point = int(host.run(f'paxosctl log barrier g timeout {PATIENCE}000').split()[1])
+        if point < last:
+            sys.exit(f'LOST: node {host.node} has a barrier at {point} after instance {last}')
+
+
+def check_pairs() -> None:
+    """A new leader tells each new follower of its votes, also beside an old one."""
+    leader = hosts[hosts[0].leader() - 1]
+    for host in others(leader):
+        if host.release == leader.release == 'new':
+            before = host.counters()['in-accepted']
+            wait_under_load(f"the leader's votes at node {host.node}",
+                            lambda: host.counters()['in-accepted'] > before)
+
+
 def end_step(text, elections):
     """Check a step. The number of elections is None if it is not limited."""
     settle()
     check_versions()
+    check_barriers()
+    check_pairs()
     for host in hosts:
         host.check_running('monitor', host.candidate, host.helper, 'application')
         host.read_events()
