@@ -49,7 +49,7 @@ latency_end() {
 	[ ! -d /tmp/disk.1 ] || disks_end
 }
 
-# scene NAME COMMAND...: run the client, and add its result to /tmp/scenes
+# scene NAME COMMAND...: run the client, and add its result to /tmp/scenes, as $label or NAME
 scene() {
 	local busy=() i rc=0
 
@@ -69,7 +69,7 @@ scene() {
 		kill "$i" || rc=1
 	done
 	[ ${#busy[@]} = 0 ] || wait "${busy[@]}"
-	[ $rc = 0 ] && echo "{ \"$1\": $(</tmp/run) }" >>/tmp/scenes
+	[ $rc = 0 ] && echo "{ \"${label:-$1}\": $(</tmp/run) }" >>/tmp/scenes
 }
 
 # latency_row NAME COMMAND...: call the command with each scene, and print the row
@@ -81,7 +81,7 @@ latency_row() {
 		"${@:2}" "$name" || return
 	done
 	jq -sc --arg system "$1" --argjson floor_us "$floor_us" 'add | { $system, $floor_us,
-		commits: .quiet.commits, scenes: map_values({ median: .latency_instructions,
+		commits: first(.[]).commits, scenes: map_values({ median: .latency_instructions,
 			p99: .latency_p99_instructions, p999: .latency_p999_instructions,
 			worst: .latency_max_instructions } |
 			map_values(. / 1000 | round)) }' /tmp/scenes

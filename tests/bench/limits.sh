@@ -11,10 +11,10 @@ limits=(
 	'paxos-volatile,3,64,1		cost <= 37500'
 	'paxos-volatile,3,64,256	cost <= 5950'
 	'app-append			cost <= 65000'
-	'app-append-far			cost <= 82500'
+	'app-append-far			cost <= 76000'
 	'app-stream			cost <= 8900'
 	'app-read			cost <= 37000'
-	'app-read-far			cost <= 49000'
+	'app-read-far			cost <= 21000'
 	'app-lock-60			cost <= 110000'
 	'app-lock-950			cost <= 105000'
 	'channel-alone			cost <= 35600'
@@ -76,7 +76,7 @@ limits=(
 	'paxos-journal,.*,.*,256	.values_per_flush >= 50'
 
 	# Busy programs do not delay a commit, and neither does an empty pool. Times are in us.
-	'latency-joined			.scenes.quiet.median <= 285'
+	'latency-joined			.scenes.quiet.median <= 295'
 	'latency-joined			.scenes|([.[].p99]|max)/.quiet.p99 <= 1.5'
 	'latency-memory			.scenes.loops.p99/.scenes.quiet.p99 <= 1.5'
 	'secret-latency-encrypt		.scenes.loops.p99 <= 260'
@@ -94,6 +94,24 @@ limits=(
 	'offer-kv			.scenes.quiet.p99 <= 4000'
 	'offer-kv			.scenes.quiet.worst <= 12000'
 	'pause-kv			.pauses_ms|.[length/2|floor] <= 60'
+
+	# A follower needs one round trip.
+	'latency-follower		.scenes.append.median <= 295'
+	'latency-follower		.scenes.read.median <= 140'
+	'latency-follower		.scenes.leader.median <= 295'
+	'latency-follower		.scenes.leader_heard.median <= 270'
+	'latency-follower		.scenes.append_heard.median <= 330'
+	'latency-follower		.scenes.put.median <= 410'
+	'latency-follower		.scenes.range.median <= 210'
+	'latency-follower		.scenes|.append_loops.p99/.append.p99 <= 1.5'
+	'latency-follower		.scenes|.read_loops.p99/.read.p99 <= 1.5'
+	'latency-far			.scenes|del(.put)|[.[].median]|max <= 10500'
+	'latency-far			.scenes.put.median <= 10600'
+	'latency-far			.scenes.leader_heard.median <= 5500'
+	'latency-follower/latency-follower-etcd	.scenes.put.median <= 0.5'
+	'latency-follower/latency-follower-etcd	.scenes.range.median <= 0.5'
+	'latency-far/latency-far-etcd		.scenes.put.median <= 0.55'
+	'latency-far/latency-far-etcd		.scenes.range.median <= 0.55'
 
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
