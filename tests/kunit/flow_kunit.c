@@ -196,6 +196,42 @@ static void long_path_spreads_the_window(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, send_step(node), 10);
 }
 
+/* Send a value of three datagrams on a path of 10 ms, and pause. Returns the ms that it waits. */
+static u32 send_lone_value(struct cluster_node *node)
+{
+	struct paxos_core *core = &node->core;
+	const u64 to = paxos_node_bit(2);
+	u64 nonce = core->nonce;
+	u32 left = 3, ms;
+
+	for (ms = 0; left; ms++, core->now++) {
+		core->flows.measured = 0;
+		for (; left && paxos_flow_open(core, to, node->ob); left--)
+			paxos_flow_charge(core, to, FULL);
+		if (paxos_flow_needs_probe(core, flow_to(core, 2)))
+			paxos_flow_mark(core, flow_to(core, 2), PAXOS_WIRE_HELLO, ++core->nonce,
+					true);
+	}
+	core->now += 9;
+	while (nonce < core->nonce)
+		paxos_flow_answered(core, 2, PAXOS_WIRE_HELLO, ++nonce);
+	core->now += 7;
+	return ms - 1;
+}
+
+static void lone_long_values_soon_leave_at_once(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+	u32 i, waited = 0;
+
+	for (i = 0; i < 10; i++)
+		send_lone_value(node);
+	for (i = 0; i < 100; i++)
+		waited += send_lone_value(node);
+	KUNIT_EXPECT_EQ(test, waited, 0);
+	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->window, 30 * DATAGRAM);
+}
+
 static void silent_member_gets_the_smallest_window_ever_less_often(struct kunit *test)
 {
 	struct cluster_node *node = new_sender(test);
@@ -525,6 +561,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(longer_route_becomes_the_base),
 	KUNIT_CASE(late_first_answer_is_measured_again),
 	KUNIT_CASE(long_path_spreads_the_window),
+	KUNIT_CASE(lone_long_values_soon_leave_at_once),
 	KUNIT_CASE(silent_member_gets_the_smallest_window_ever_less_often),
 	KUNIT_CASE(idle_flow_forgets_a_large_window),
 	KUNIT_CASE(host_queue_holds_values_back),

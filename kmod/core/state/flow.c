@@ -294,6 +294,14 @@ bool paxos_flow_needs_probe(const struct paxos_core *core, const struct paxos_fl
 		(bytes >= PAXOS_FLOW_MIN && flow_elapsed(core, f->unmarked_at) >= interval));
 }
 
+/* Lone long values never fill a small window, but its probes and its pacing delay them. */
+static bool is_window_limited(const struct paxos_core *core, const struct paxos_flow *f)
+{
+	if (f->stopped && f->window < RESTING)
+		return true;
+	return in_flight(f) >= f->window / 2 && flow_elapsed(core, f->unmarked_at) <= round_ms(f);
+}
+
 /**
  * paxos_flow_mark - record that this step sends a message that the member answers at once
  * @core: the group
@@ -326,8 +334,8 @@ void paxos_flow_mark(struct paxos_core *core, struct paxos_flow *f, u8 type, u64
 	m->first = f->sent == f->marked ? is_resting(core, f) : f->rested;
 	if (counts && f->sent != f->marked) {
 		f->rested = false;
-		m->limited = in_flight(f) >= f->window / 2 &&
-			     flow_elapsed(core, f->unmarked_at) <= round_ms(f);
+		m->limited = is_window_limited(core, f);
+		f->stopped = false;
 		m->unused = in_flight(f) < f->window / 4;
 		f->marked = f->sent;
 		f->unmarked_at = (u32)core->now;

@@ -76,6 +76,7 @@ static inline void paxos_flow_charge(struct paxos_core *core, u64 nodes, size_t 
 		if (f->room > 0)
 			continue;
 		f->held = f->local_binds;
+		f->stopped |= !f->local_binds;
 		all->closed |= left & -left;
 		all->unmarked |= left & -left;
 	}

@@ -32,7 +32,7 @@
  * @sent: &paxos_flow.sent when the probe was sent
  * @at: low bits of that time
  * @type: PAXOS_WIRE_HEARTBEAT or PAXOS_WIRE_HELLO
- * @limited: at least half of the window was in use, so the window may grow
+ * @limited: the window has held values back, so it may grow
  * @unused: less than a quarter of the window was in use
  * @light: so little was in flight that the window could not have been smaller
  * @first: nothing was sent for a while before the bytes that this probe covers
@@ -98,6 +98,7 @@ struct paxos_share {
  * @rested: the flow was idle before the bytes after @marked
  * @local_binds: @local is the limit that determines @room
  * @held: @local has stopped the last step that sent values
+ * @stopped: the window or its pacing has stopped a step since the last probe
  * @sent_at: time when @sent last rose
  * @sampled_at: time of the last measured round trip
  * @acked_at: time when an answer last raised @acked
@@ -139,6 +140,7 @@ struct paxos_flow {
 	bool rested;
 	bool local_binds;
 	bool held;
+	bool stopped;
 	u32 sent_at;
 	u32 sampled_at;
 	u32 acked_at;
