@@ -30,7 +30,7 @@ begin() {
 	on 1 kv_writer store $((TURN * 5 / 2)) $BYTES $((RATE * 3 / 2)) $((TURN * 5 / 2))
 	wait_for 20 slowly is_trimmed "${nodes[@]}"
 	one_leader "${nodes[@]}"
-	role=$1 victim=$leader others=() writers=()
+	role=$1 victim=$leader others=() writers=() leading=("$leader")
 	[ "$1" = leader ] || victim=$((leader % ${#nodes[@]} + 1))
 	tc -n br qdisc replace dev "p$victim" root tbf rate $((4 * RATE * BYTES))bps burst 64k \
 		latency 20ms
@@ -49,6 +49,16 @@ start_writer() {
 	writers[$1]=$!
 }
 
+# No Put waits for a follower that the others outvote. A victim that has led is such a follower from
+# the start of its rebuild.
+had_room() {
+	local i
+
+	for i in "${others[@]}" "${leading[@]}"; do
+		[ "$(count "$i" drop-full)" = 0 ] || fail "the log of host $i has been full"
+	done
+}
+
 # No Put has failed, and none has met a full log.
 end_writers() {
 	local i rc=0
@@ -59,10 +69,7 @@ end_writers() {
 		note "host $i: $(<"writer.$i")"
 	done
 	note "the victim has dropped $(count "$victim" drop-full) datagrams at a full log"
-	# No Put waits for a follower that the others outvote.
-	for i in "${others[@]}" "$leader"; do
-		[ "$(count "$i" drop-full)" = 0 ] || fail "the log of host $i has been full"
-	done
+	had_room
 	[ $rc = 0 ]
 	refuses 1 '' grep 'log is full' application.*
 }
@@ -74,6 +81,7 @@ turns() {
 	goal=$(($(field "${others[0]}" prefix) + $1 * TURN * all / RATE))
 	pause $(($1 * TURN / RATE))
 	wait_for $((30 * STRETCH)) slowly prefix_reached "$victim" $goal
+	had_room
 }
 
 serves() {
@@ -94,6 +102,7 @@ end() {
 
 # The victim's rebuild is too slow for the log, until all hosts follow the advice of health.
 returns_with_the_named_size() {
+	leading=()
 	take_named_size "$victim" "${nodes[@]}"
 	wait_for $((90 * STRETCH)) serves "$victim"
 	[ "$(leader_at "${others[0]}")" != "$victim" ] || fail "the host has led during its rebuild"
@@ -219,7 +228,8 @@ rebuild_begin() {
 		STRETCH=1
 	else
 		RATE=$((RATE / STRETCH)) SHORT_RATE=1
-		options+=("${patient[@]}")
+		# A host that has resigned rests for several timeouts, which a Put must outlast.
+		options+=(heartbeat 40 timeout 300 400)
 	fi
 	LIMIT=$((300 * STRETCH))
 	hosts_begin "$@"
