@@ -15,6 +15,7 @@
 #include "cluster/cluster.h"
 #include "config/leftover.h"
 #include "restore.h"
+#include "util/device.h"
 #include "util/progress.h"
 
 #define ADMIT_MS	(3 * SILENT_MS)
@@ -178,7 +179,7 @@ static int probe_add(struct probe *p, const struct stored *s, uint32_t node)
 	spec.group.role = PAXOS_ROLE_LEARNER;
 	spec.group.store = PAXOS_STORE_VOLATILE;
 	spec.group.journal_file = NULL;
-	rc = group_create(ctl, &spec);
+	rc = device_choose_vrf(&spec.group.local, &spec.path) ? : group_create(ctl, &spec);
 	explicit_bzero(&spec, sizeof(spec));
 	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
 		member = s->member[i];

@@ -61,6 +61,8 @@ static int restore_find_bound(struct restore *r)
 	const int rc = stored_choose_node(&own, r->node, NULL) ? : host_bind(&own, r->local);
 
 	r->known = *spec_address(&own.spec);
+	r->b.group.spec.path.has_dev = own.spec.path.has_dev;
+	memcpy(r->b.group.spec.path.dev, own.spec.path.dev, sizeof(own.spec.path.dev));
 	if (own.spec.path.public_address.family)
 		r->bound = own.spec.group.local;
 	explicit_bzero(&own, sizeof(own));

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "cluster.h"
+#include "util/device.h"
 
 static bool is_loopback(const struct paxosnl_address *address)
 {
@@ -199,7 +200,7 @@ int host_bind(struct stored *s, const char *local)
 	s->spec.group.local = own;
 	if (!address_equal(&own, &known))
 		s->spec.path.public_address = known;
-	return EXIT_DONE;
+	return device_choose_vrf(&own, &s->spec.path);
 }
 
 static int count_self_cb(const struct paxosnl_counter *counter, void *count)

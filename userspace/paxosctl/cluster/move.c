@@ -278,6 +278,8 @@ static int set_own(struct move *m, bool marks)
 		return EXIT_DONE;
 	if (have.path.public_address.family || spec->path.public_address.family)
 		path.public_address = *spec_address(spec);
+	path.has_dev = strcmp(have.path.dev, spec->path.dev);
+	memcpy(path.dev, spec->path.dev, sizeof(path.dev));
 	return group_request(m->ctl, &change, &path);
 }
 
@@ -304,6 +306,7 @@ static int set_all(struct move *m)
 static int change_locked(struct move *m, int count, char **words)
 {
 	struct paxosnl_group group;
+	struct paxosnl_path path;
 	bool runs;
 	int rc = stored_runs(m->ctl, m->name, &m->s, &runs);
 
@@ -313,8 +316,15 @@ static int change_locked(struct move *m, int count, char **words)
 	if (rc)
 		return rc;
 	group = m->s.spec.group;
+	path = m->s.spec.path;
 	m->before = *spec_address(&m->s.spec);
 	rc = take_hosts(m, count, words);
+	if (!rc && runs && address_equal(&group.local, &m->s.spec.group.local) &&
+	    strcmp(path.dev, m->s.spec.path.dev)) {
+		fail("a running node cannot follow its address into another VRF: run \"paxosctl group stop %s\" first",
+		     m->name);
+		return EXIT_REFUSED;
+	}
 	if (!rc && runs)
 		keep_answering(m);
 	/* The members can check a public address before anything is changed. */

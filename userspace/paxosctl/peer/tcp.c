@@ -113,6 +113,13 @@ static int tcp_mark(int fd, int family, const struct paxosnl_path *path)
 	return setsockopt(fd, SOL_SOCKET, SO_MARK, &path->fwmark, sizeof(path->fwmark));
 }
 
+static int tcp_take_path(int fd, int family, const struct paxosnl_path *path)
+{
+	if (*path->dev && setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, path->dev, sizeof(path->dev)))
+		return -1;
+	return tcp_mark(fd, family, path);
+}
+
 /* Make a socket. Its connections end about half a minute after the other host has failed. */
 static int tcp_bind(const struct paxosnl_address *address, uint16_t port,
 		    const struct paxosnl_path *path)
@@ -128,9 +135,7 @@ static int tcp_bind(const struct paxosnl_address *address, uint16_t port,
 	tcp_set(fd, IPPROTO_TCP, TCP_KEEPINTVL, TCP_SILENT_S);
 	tcp_set(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, 3000 * TCP_SILENT_S);
 	tcp_set(fd, IPPROTO_TCP, TCP_NODELAY, 1);
-	if (tcp_mark(fd, address->family, path) ||
-	    (*path->dev &&
-	     setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, path->dev, sizeof(path->dev))))
+	if (tcp_take_path(fd, address->family, path))
 		return tcp_fail(fd);
 	return bind(fd, &local.any, sizeof(local)) ? tcp_fail(fd) : fd;
 }
@@ -186,7 +191,7 @@ static int tcp_bind_anywhere(int family, const struct paxosnl_path *path)
 {
 	const int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
-	return fd < 0 ? -errno : path && tcp_mark(fd, family, path) ? tcp_fail(fd) : fd;
+	return fd < 0 ? -errno : path && tcp_take_path(fd, family, path) ? tcp_fail(fd) : fd;
 }
 
 /* Begin a connection. The socket never blocks. */
