@@ -15,7 +15,7 @@ enum finding_kind {
 	IS_FETCHING, IS_LOG_FILLING, IS_TRIM_LATE, IS_NEEDS_SNAPSHOT, IS_NOT_STARTED, IS_STOPPED,
 	IS_NO_SERVICE, IS_SERVICE_ERROR, IS_ENDED_ERROR, IS_UNCHECKED, IS_NO_REPORTS,
 	IS_ADDRESS_GONE, IS_ADDRESS_OLD, IS_KV_DOWN, IS_NO_REAL_TIME, IS_ENCRYPT_DIFFERS,
-	IS_FEW_VOTERS,
+	IS_FEW_VOTERS, IS_LINK_DOWN, IS_NO_ROUTE, IS_CONNTRACK_FULL, IS_SEND_DROPPED, IS_ELECTIONS,
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
@@ -68,6 +68,18 @@ struct watch {
 };
 
 /**
+ * struct sends - what a node has sent so far
+ * @time: when the counters were read, see now_ms()
+ * @bytes: bytes that the network stack has taken
+ * @failed: datagrams that it has dropped, or had no route for
+ */
+struct sends {
+	uint64_t time;
+	uint64_t bytes;
+	uint64_t failed;
+};
+
+/**
  * struct health - the check of a group
  * @ctl: the context
  * @name: name of the group
@@ -82,6 +94,13 @@ struct watch {
  * @misplaced: its log has another address for this node
  * @watch: the looks so far
  * @closed: members that are up and take no TCP connection, bit N - 1 for node N
+ * @members: likewise, the members that are not leaving
+ * @voters: those of them that vote
+ * @silent: those that are silent
+ * @unreached: those that a fault of this host's network cuts off
+ * @sends: the counters before the first look
+ * @ballot: the leader's ballot, 0 = none
+ * @history: that of the service, and what this check adds
  * @drops: see &struct verdict
  * @dropped: likewise
  * @copies: voters that have a copy of the application's state
@@ -105,6 +124,13 @@ struct health {
 	bool misplaced;
 	struct watch watch;
 	uint64_t closed;
+	uint64_t members;
+	uint64_t voters;
+	uint64_t silent;
+	uint64_t unreached;
+	struct sends sends;
+	uint64_t ballot;
+	struct history history;
 	uint64_t drops;
 	uint64_t dropped;
 	uint32_t copies;
@@ -132,10 +158,13 @@ void check_log(struct health *h);
 void check_members(struct health *h);
 void check_leader(struct health *h);
 
+bool sends_read(const struct health *h, struct sends *s);
+void check_network(struct health *h);
 void check_address(struct health *h);
 bool found_address_gone(struct health *h, const struct paxosnl_address *local,
 			const struct paxosnl_path *path);
 void check_drops(struct health *h);
+void check_elections(struct health *h);
 void check_tcp(struct health *h);
 void check_state(struct health *h);
 void check_room(struct health *h);

@@ -52,6 +52,20 @@ static const struct {
 		"bring the address back, or run \"paxosctl group set %g local ADDR force\"" },
 	[IS_ADDRESS_OLD] = { "address-old", "run \"paxosctl cluster move %g %a\"",
 		"run \"paxosctl group set %g local %l\"" },
+	[IS_LINK_DOWN] = { "link-down",
+		"see \"ip link\"; set the device up, or check its cable and the port at the other end",
+	},
+	[IS_NO_ROUTE] = { "no-route",
+		"add a route to the address that \"paxosctl member show %g node %n\" prints" },
+	[IS_CONNTRACK_FULL] = { "conntrack-full",
+		"raise the sysctl net.netfilter.nf_conntrack_max, or exempt the group's port with a \"notrack\" rule",
+	},
+	[IS_SEND_DROPPED] = { "send-dropped",
+		"let this host's firewall and IPsec policies pass UDP from %l, and see \"tc -s qdisc\"",
+	},
+	[IS_ELECTIONS] = { "frequent-elections",
+		"unless hosts were restarted, look for a bad link or a host that stalls, or raise the timeout on each host with \"paxosctl group set %g timeout MIN MAX\"",
+	},
 	[IS_CHANGING] = { "changing", "wait; the change needs a leader, and room in the log" },
 	[IS_NO_LEADER] = { "no-leader", "run " SERVICE " on a quorum of the voters",
 		"start the service or \"paxosctl leader run %g\" on a quorum of the voters" },
@@ -206,6 +220,23 @@ const char *kind_id(enum finding_kind kind)
 	return kinds[kind].id;
 }
 
+static bool follows_from_own_network(const struct health *h, const struct finding *f)
+{
+	switch (f->kind) {
+	case IS_VOTER_SILENT:
+	case IS_FEW_VOTERS:
+	case IS_TCP_CLOSED:
+	case IS_TRIM_WAITS:
+	case IS_NO_LEADER:
+	case IS_LEADER_LOST:
+	case IS_RESTARTED:
+		return f->node ? h->unreached >> (f->node - 1) & 1 :
+				 h->voters && !(h->voters & ~h->unreached);
+	default:
+		return false;
+	}
+}
+
 /* Returns NULL for a warning whose text says all. */
 const char *finding_remedy(const struct health *h, const struct finding *f, char text[ERROR_MAX])
 {
@@ -220,6 +251,8 @@ const char *finding_remedy(const struct health *h, const struct finding *f, char
 		snprintf(text, ERROR_MAX, "%s", f->remedy);
 		return text;
 	}
+	if (follows_from_own_network(h, f))
+		at = "mend the network of this host first; the other hosts may be healthy";
 	if (!at)
 		return NULL;
 	for (*text = '\0'; *at; at++) {

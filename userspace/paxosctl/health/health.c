@@ -32,6 +32,8 @@ static int health_watch(struct health *h)
 
 	h->hidden = !error && access(h->st.dir, X_OK) && errno == EACCES;
 	h->watch = (struct watch){ .prefix = g->prefix, .trim = g->trim };
+	if (!error)
+		sends_read(h, &h->sends);
 	/* Only this request gets the texts of the group. */
 	while (!error && !(error = paxosnl_group_get(h->ctl->nl, h->name, g))) {
 		h->count = 0;
@@ -52,6 +54,19 @@ static int health_watch(struct health *h)
 		poll(NULL, 0, WATCH_PAUSE);
 	}
 	return error;
+}
+
+static void check_with_history(struct health *h)
+{
+	struct history last;
+
+	if (!report_read_history(h->name, &last))
+		memset(&last, 0, sizeof(last));
+	h->history = last;
+	check_network(h);
+	check_elections(h);
+	if (memcmp(&last, &h->history, sizeof(last)))
+		report_history(h->name, &h->history);
 }
 
 /*
@@ -80,7 +95,7 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 		check_not_running(&h);
 		return &h;
 	}
-	check_address(&h);
+	check_with_history(&h);
 	check_drops(&h);
 	if (!h.hidden && !h.offline) {
 		check_tcp(&h);

@@ -57,6 +57,11 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 	struct look *s = data;
 	struct health *h = s->h;
 
+	if (votes || !h->st.nl->member_leaves) {
+		h->members |= 1ull << (node - 1);
+		h->voters |= (uint64_t)votes << (node - 1);
+		h->silent |= (uint64_t)silent << (node - 1);
+	}
 	/* A replayed HELLO can look like a second host with the member's id. */
 	if (member->twins)
 		found_warning(h, IS_TWINS, 0, "two hosts use the id of node %u: stop one of them",
@@ -92,6 +97,9 @@ void check_members(struct health *h)
 	struct watch *w = &h->watch;
 	struct look s = { h };
 
+	h->members = 0;
+	h->voters = 0;
+	h->silent = 0;
 	if (group_filling(g) && store_needs_answers(&h->st))
 		s.awaited = store_answers(&h->st).awaited;
 	if (paxosnl_member_dump(h->st.nl, h->name, check_member_cb, &s))

@@ -15,6 +15,8 @@
 #define SLOW_MS		100	/* warn if the last write to the journal took this long */
 #define RECENT_MS	300000	/* and of drops for this long */
 
+#define ELECTIONS_MS	900000	/* as in the alert PaxosLeaderChanges */
+
 static enum finding_kind kind_of(uint32_t cause)
 {
 	switch (cause) {
@@ -65,7 +67,28 @@ void check_leader(struct health *h)
 	else if (!leader.leads && leader.heard >= lost)
 		found_fault(h, IS_LEADER_LOST, leader.node, "no message from the leader, node");
 	h->watch.led = h->count == before;
+	h->ballot = h->watch.led ? leader.ballot : 0;
 	h->watch.doubts |= !h->watch.led && !h->failing && h->st.group.has_identity;
+}
+
+/* All elections between two checks count as one, and none counts if the voters have changed. */
+void check_elections(struct health *h)
+{
+	struct history *past = &h->history;
+	uint64_t *at = past->elected;
+
+	if (h->ballot) {
+		if (past->ballot && past->ballot != h->ballot &&
+		    past->membership == h->st.group.membership) {
+			memmove(at, at + 1, (ELECTIONS - 1) * sizeof(*at));
+			at[ELECTIONS - 1] = now_ms();
+		}
+		past->ballot = h->ballot;
+		past->membership = h->st.group.membership;
+	}
+	if (*at && now_ms() - *at < ELECTIONS_MS)
+		found_warning(h, IS_ELECTIONS, 0, "at least %d elections in the last %d minutes",
+			      ELECTIONS, ELECTIONS_MS / 60000);
 }
 
 static bool has_sandbox_fault(const char *file)
@@ -112,24 +135,13 @@ bool found_address_gone(struct health *h, const struct paxosnl_address *local,
 	return true;
 }
 
-static int count_heard_cb(const struct paxosnl_member *member, void *counts)
-{
-	((uint32_t *)counts)[!member_is_silent(member)]++;
-	return 0;
-}
-
 /* Behind NAT, a host cannot see that its public address is gone. */
 void check_address(struct health *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
-	uint32_t counts[2] = { 0, 0 };
 	char text[ADDRESS_MAX];
 
-	if (found_address_gone(h, &g->local, &h->path))
-		return;
-	if (h->path.public_address.family &&
-	    !paxosnl_member_dump(h->st.nl, h->name, count_heard_cb, counts) && counts[0] &&
-	    !counts[1])
+	if (h->path.public_address.family && h->silent && h->silent == h->members && !h->unreached)
 		found_warning(h, IS_ADDRESS_GONE, 0,
 			      "no member answers, so this host may have lost its public address %s",
 			      address_format(&h->path.public_address, text));

@@ -20,6 +20,7 @@
 #define GROWTH	(TROUBLES + 4)
 #define REBUILT	(TROUBLES + 5)
 #define PHASE	(TROUBLES + 6)
+#define HISTORY	(TROUBLES + 7)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -226,6 +227,16 @@ bool report_read_growth(const char *group, struct growth *g)
 	return report_read(group, GROWTH, g, sizeof(*g));
 }
 
+void report_history(const char *group, const struct history *h)
+{
+	report_write(group, HISTORY, h, sizeof(*h));
+}
+
+bool report_read_history(const char *group, struct history *h)
+{
+	return report_read(group, HISTORY, h, sizeof(*h));
+}
+
 void report_rebuilt(const char *group, const struct rebuilt *r)
 {
 	report_write(group, REBUILT, r, sizeof(*r));
@@ -310,6 +321,6 @@ void report_forget(const char *group)
 {
 	int kind;
 
-	for (kind = 0; kind <= PHASE; kind++)
+	for (kind = 0; kind <= HISTORY; kind++)
 		report_remove(group, kind);
 }

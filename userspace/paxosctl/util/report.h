@@ -101,6 +101,27 @@ struct growth {
 void report_growth(const char *group, const struct growth *g);
 bool report_read_growth(const char *group, struct growth *g);
 
+#define ELECTIONS	4
+
+/**
+ * struct history - what the service's checks have seen; times are those of now_ms(), 0 = never
+ * @ballot: the ballot of the last leader
+ * @membership: the group's membership at that check
+ * @elected: when the last new ballots were seen, the earliest first
+ * @unsent: datagrams that this host could not send
+ * @unsent_at: when that number last rose
+ */
+struct history {
+	uint64_t ballot;
+	uint64_t membership;
+	uint64_t elected[ELECTIONS];
+	uint64_t unsent;
+	uint64_t unsent_at;
+};
+
+void report_history(const char *group, const struct history *h);
+bool report_read_history(const char *group, struct history *h);
+
 void report_rebuilt(const char *group, const struct rebuilt *r);
 bool report_read_rebuilt(const char *group, struct rebuilt *r);
 
