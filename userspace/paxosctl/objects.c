@@ -23,9 +23,10 @@ static const char options_help[] =
 	"  -n, --netns NETNS   use this network namespace\n"
 	"  -a, --all           with \"group show\": use all network namespaces\n"
 	"  -b, --batch FILE    read commands from FILE, one on each line\n"
-	"  -V, --Version       print the version         -h, --help       print this text\n"
+	"  -V, --version       print the version         -h, --help       print this text\n"
 	"\n"
-	"To begin, see \"paxosctl cluster help\" and the examples in \"man paxosctl\".\n";
+	"To begin, see \"paxosctl cluster help\" and the examples in \"man paxosctl\".\n"
+	"\"paxosctl cluster status\" checks all hosts, and \"paxosctl group health\" this one.\n";
 
 /**
  * struct object - an object, such as "group", and its commands
@@ -38,7 +39,7 @@ static const struct object {
 	int (*run)(struct ctl *ctl, int argc, char **argv);
 	const char *summary;
 } objects[] = {
-	{ "cluster", do_cluster, "set up a group on its hosts, add and remove hosts" },
+	{ "cluster", do_cluster, "set up a group on its hosts; show, add and remove hosts" },
 	{ "group", do_group, "add, start, show, change and delete groups on this host" },
 	{ "member", do_member, "add, show, change and delete the other nodes of a group" },
 	{ "leader", do_leader, "run a candidate, show the leader, make the leader resign" },
@@ -79,14 +80,23 @@ void ctl_usage(FILE *file)
 
 /*
  * A new user may forget the object. So if the user types "paxosctl create", suggest
- * "paxosctl group add help".
+ * "paxosctl cluster create help".
  */
 static int fail_object(const char *word)
 {
 	static const char * const group_commands[] = { "show", "add", "set", "init", "del" };
+	static const char * const hints[][2] = {
+		{ "create", "cluster create help" }, { "join", "cluster join help" },
+		{ "status", "cluster status" }, { "health", "group health" },
+		{ "restore", "backup restore help" },
+	};
 	const char *command = ctl_synonym(word);
 	size_t i;
 
+	for (i = 0; i < ARRAY_SIZE(hints); i++)
+		if (!strcmp(hints[i][0], word))
+			return fail("unknown object \"%s\", try \"paxosctl %s\"", word,
+				    hints[i][1]);
 	for (i = 0; i < ARRAY_SIZE(group_commands); i++)
 		if (!strcmp(group_commands[i], command))
 			return fail("unknown object \"%s\", try \"paxosctl group %s help\"", word,

@@ -284,6 +284,10 @@ static const struct command commands[] = {
 	  "       starts when its last host joins.\n"
 	  "       wait: wait for the other hosts of a new group. alone: found a group of one.\n"
 	  "       node: this host's node; needed if the file has its public address behind NAT." },
+	{ "status", cluster_status,
+	  "status [ NAME [ skip-alarms ] ]\n"
+	  "       Show all hosts, their faults with remedies, and how many voters may still fail.\n"
+	  "       The exit status is 2 if a host has a fault." },
 	{ "add", cluster_add,
 	  "add NAME HOST [ learner ] [ file FILE ] [ timeout MS ]\n"
 	  "       Invite a host, and write the file for \"cluster join\" on that host." },

@@ -77,6 +77,10 @@ int cluster_join(struct ctl *ctl, int argc, char **argv);
 int cluster_move(struct ctl *ctl, int argc, char **argv);
 int cluster_check_public(struct ctl *ctl, const char *name);
 
+/* status.c */
+
+int cluster_status(struct ctl *ctl, int argc, char **argv);
+
 /* leave.c */
 
 /* Delete what a killed "cluster leave" has left. The group has no stored configuration. */

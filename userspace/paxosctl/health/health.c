@@ -14,6 +14,7 @@
 #include "config/host.h"
 #include "health.h"
 #include "netlink/nl.h"
+#include "peer/status.h"
 
 /* Times are in ms. */
 #define WATCH_MS	2200	/* a doubt must last so long; each member sends two HELLOs */
@@ -107,34 +108,51 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 	return &h;
 }
 
-static void print_fault(struct print *p, const struct health *h, const struct finding *f)
+void health_print_fault(struct print *p, const char *id, const char *text, uint32_t node,
+			const char *remedy)
 {
-	char remedy[ERROR_MAX], entry[sizeof(ENTRY) + VERDICT_ID_MAX];
+	char entry[sizeof(ENTRY) + VERDICT_ID_MAX];
 
-	snprintf(entry, sizeof(entry), ENTRY, kind_id(f->kind));
-	print_object_begin(p, NULL);
-	print_string(p, "fault", NULL, f->text);
-	if (f->node)
-		print_number(p, "node", NULL, f->node);
+	snprintf(entry, sizeof(entry), ENTRY, id);
+	print_string(p, "fault", NULL, text);
+	if (node)
+		print_number(p, "node", NULL, node);
 	if (p->json)
-		print_string(p, "id", NULL, kind_id(f->kind));
+		print_string(p, "id", NULL, id);
 	print_break(p);
-	print_string(p, "remedy", "   remedy:", finding_remedy(h, f, remedy));
+	print_string(p, "remedy", "   remedy:", remedy);
 	print_break(p);
 	print_string(p, "manual", "   manual:", entry);
+}
+
+static void print_fault(struct print *p, const struct health *h, const struct finding *f)
+{
+	char remedy[ERROR_MAX];
+
+	print_object_begin(p, NULL);
+	health_print_fault(p, kind_id(f->kind), f->text, f->node, finding_remedy(h, f, remedy));
 	print_object_end(p);
+}
+
+const char *health_warning(const char *id, const char *cause, uint32_t node, const char *remedy,
+			   char text[WARNING_MAX])
+{
+	char number[16] = "";
+
+	if (node)
+		snprintf(number, sizeof(number), " %u", node);
+	snprintf(text, WARNING_MAX, "%s%s%s%s (manual: " ENTRY ")", cause, number,
+		 *remedy ? ": " : "", remedy, id);
+	return text;
 }
 
 /* In text, a warning goes to standard error. */
 static void print_warning(const struct health *h, const struct finding *f)
 {
-	char text[3 * ERROR_MAX], remedy[ERROR_MAX], node[16] = "";
-	const bool mends = finding_remedy(h, f, remedy);
+	char text[WARNING_MAX], remedy[ERROR_MAX];
 
-	if (f->node)
-		snprintf(node, sizeof(node), " %u", f->node);
-	snprintf(text, sizeof(text), "%s%s%s%s (manual: " ENTRY ")", f->text, node,
-		 mends ? ": " : "", mends ? remedy : "", kind_id(f->kind));
+	health_warning(kind_id(f->kind), f->text, f->node, finding_remedy(h, f, remedy) ? : "",
+		       text);
 	if (h->ctl->print.json)
 		print_string(&h->ctl->print, NULL, NULL, text);
 	else
@@ -204,7 +222,7 @@ static void name_checked(const char *name, const struct verdict *v, void *names)
  * Make the names of all groups the keys of @names, with true for one that ought to run. Without
  * privileges, only the service's reports tell which are stored. Returns an exit code.
  */
-static int health_list(struct ctl *ctl, json_t *names)
+int health_list(struct ctl *ctl, json_t *names)
 {
 	json_t *running = json_array();
 	const int error = group_names(ctl->nl, running);
@@ -229,6 +247,12 @@ static int health_list(struct ctl *ctl, json_t *names)
 }
 
 /* Having no group is a fault. Otherwise a host that has lost its groups would pass the check. */
+int health_fail_no_groups(void)
+{
+	fail("no groups in this network namespace, try \"paxosctl -a group show\"");
+	return EXIT_REFUSED;
+}
+
 static int health_all(struct ctl *ctl, const struct versions *module)
 {
 	json_t *names = json_object(), *stored;
@@ -248,22 +272,25 @@ static int health_all(struct ctl *ctl, const struct versions *module)
 	}
 	print_list_end(&ctl->print);
 	json_decref(names);
-	if (checked || rc)
-		return rc;
-	fail("no groups in this network namespace, try \"paxosctl -a group show\"");
-	return EXIT_REFUSED;
+	return checked || rc ? rc : health_fail_no_groups();
+}
+
+/* Ought this host to run the group? */
+bool health_expects(struct ctl *ctl, const char *name)
+{
+	struct verdict v;
+
+	return stored_are_for_here(ctl) &&
+	       (stored_is_hidden(name) ? report_read_verdict(name, &v) : stored_exists(name));
 }
 
 /* Scripts wait for this command after a start, so it fails for a stopped group. */
 static int health_one(struct ctl *ctl, const char *name, const struct versions *module)
 {
 	struct health *h;
-	struct verdict v;
 	int rc, error;
 
-	h = health_check(ctl, name, module, stored_are_for_here(ctl) &&
-			 (stored_is_hidden(name) ? report_read_verdict(name, &v) :
-						   stored_exists(name)), false, &error);
+	h = health_check(ctl, name, module, health_expects(ctl, name), false, &error);
 	if (!h)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	h->finding->fault |= h->count && h->finding->kind == IS_STOPPED;
@@ -296,12 +323,125 @@ int group_health(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
+static void tell_finding(const struct health *h, const struct finding *f, struct status *s)
+{
+	struct status_finding told = { f->fault, f->node };
+
+	snprintf(told.id, sizeof(told.id), "%s", kind_id(f->kind));
+	snprintf(told.text, sizeof(told.text), "%s", f->text);
+	finding_remedy(h, f, told.remedy);
+	status_add(s, &told);
+}
+
+static void tell_findings(const struct health *h, struct status *s)
+{
+	size_t i;
+
+	memset(s, 0, offsetof(struct status, finding));
+	for (i = 0; i < h->count; i++)
+		tell_finding(h, &h->finding[i], s);
+}
+
+/* Check a group, and put the findings into @s. Returns 0 or a negative errno. */
+int health_tell(struct ctl *ctl, const char *name, bool listed, struct status *s)
+{
+	const struct health *h;
+	struct versions module;
+	int error;
+
+	versions_find_files(&module, "");
+	h = health_check(ctl, name, &module, listed, false, &error);
+	if (!h)
+		return error;
+	tell_findings(h, s);
+	return 0;
+}
+
+/* These are the faults of health_glance(), which come and go within seconds. */
+static bool is_passing(const struct status_finding *f)
+{
+	enum finding_kind kind;
+
+	for (kind = 0; f->fault && kind < KINDS; kind++)
+		if (!strcmp(f->id, kind_id(kind)))
+			return kind <= IS_VOTER_NO_VOTE || kind == IS_ENCRYPT_DIFFERS ||
+			       kind == IS_LINK_DOWN || kind == IS_NO_ROUTE;
+	return false;
+}
+
+/*
+ * Take such faults out of an old check, which would advise to remove a host that is back. Returns
+ * true if one of them was the host's own.
+ */
+bool health_drop_passing(struct status *s)
+{
+	uint32_t i, kept = 0;
+	bool own = false;
+
+	for (i = 0; i < s->count; i++) {
+		if (is_passing(&s->finding[i]))
+			own |= !health_blames_member(s->finding[i].id);
+		else
+			s->finding[kept++] = s->finding[i];
+	}
+	s->count = kept;
+	return own;
+}
+
+/* Add the faults that one look at the kernel proves. This reads nothing from the group's disks. */
+void health_glance(struct ctl *ctl, const char *name, struct status *s)
+{
+	struct health h = { .ctl = ctl, .name = name, .path.size = sizeof(h.path) };
+	size_t i;
+
+	h.stored = health_expects(ctl, name);
+	h.watch = (struct watch){ .fetched = true, .near = UINT64_MAX };
+	if (store_init(&h.st, ctl->nl, name))
+		return;
+	paxosnl_group_path(ctl->nl, &h.path);
+	check_node(&h);
+	check_leader(&h);
+	/* For a filling log, check_members() would read the node's directory. */
+	h.st.group.log_used = 0;
+	check_members(&h);
+	check_network(&h);
+	for (i = 0; i < h.count; i++)
+		if (h.finding[i].fault)
+			tell_finding(&h, &h.finding[i], s);
+}
+
+/* Apply the arguments of "group health" to a finding: the group's name, and "skip-alarms". */
+void health_weigh(struct status_finding *f, bool named, bool skips)
+{
+	if (named && !strcmp(f->id, kind_id(IS_STOPPED)))
+		f->fault = true;
+	if (skips && !strcmp(f->id, kind_id(IS_ALARM)))
+		f->fault = false;
+}
+
+/* Is this a fault of the member that it names, and not of the host that has found it? */
+bool health_blames_member(const char *id)
+{
+	static const enum finding_kind kinds[] = {
+		IS_VOTER_SILENT, IS_VOTER_DISK, IS_VOTER_NO_VOTE, IS_VOTER_BEHIND, IS_STRANGER,
+		IS_OTHER_KEY, IS_ENCRYPT_DIFFERS, IS_TCP_CLOSED, IS_TRIM_WAITS,
+	};
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(kinds); i++)
+		if (!strcmp(id, kind_id(kinds[i])))
+			return true;
+	return false;
+}
+
 /* Check a group for the metrics, which must neither wait for a disk nor have privileges. */
 int health_report(struct ctl *ctl, const char *name)
 {
+	const uint64_t began = now_ms();
 	const struct finding *f;
 	const struct health *h;
 	struct versions module;
+	struct status status;
 	struct verdict v;
 	uint32_t i;
 	int error;
@@ -326,5 +466,7 @@ int health_report(struct ctl *ctl, const char *name)
 		v.finding[i].fault |= f->fault;
 	}
 	report_verdict(name, &v);
+	tell_findings(h, &status);
+	status_store(name, &status, began);
 	return EXIT_DONE;
 }

@@ -8,4 +8,24 @@
 int group_health(struct ctl *ctl, int argc, char **argv);
 int health_report(struct ctl *ctl, const char *name);
 
+/* For "cluster status" */
+
+#define WARNING_MAX	(3 * ERROR_MAX)
+
+struct status;
+struct status_finding;
+
+int health_list(struct ctl *ctl, json_t *names);
+bool health_expects(struct ctl *ctl, const char *name);
+int health_fail_no_groups(void);
+int health_tell(struct ctl *ctl, const char *name, bool listed, struct status *s);
+bool health_drop_passing(struct status *s);
+void health_glance(struct ctl *ctl, const char *name, struct status *s);
+void health_weigh(struct status_finding *f, bool named, bool skips);
+bool health_blames_member(const char *id);
+void health_print_fault(struct print *p, const char *id, const char *text, uint32_t node,
+			const char *remedy);
+const char *health_warning(const char *id, const char *cause, uint32_t node, const char *remedy,
+			   char text[WARNING_MAX]);
+
 #endif /* PAXOSCTL_HEALTH_H */

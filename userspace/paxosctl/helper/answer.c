@@ -6,6 +6,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "peer/status.h"
 #include "run.h"
 #include "trim/trim.h"
 
@@ -133,6 +134,10 @@ int answer_member(struct transfer *t, struct store *st, const struct transfer_he
 		return answer_move(t, st);
 	if (t->stranger)
 		return -EPERM;
+	if (be64toh(want.state) == WANT_STATUS) {
+		status_answer(t, st);
+		return 0;
+	}
 	if (be64toh(want.state) == WANT_ANSWER)
 		return answer_search(t, st, be64toh(want.least));
 	rc = answer_offer(t, st, &want, &s);

@@ -426,7 +426,7 @@ int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h)
 }
 
 /* Get the connection's shortest round-trip time in microseconds, 0 = unknown. */
-static uint64_t transfer_round_trip(const struct transfer *t)
+uint64_t transfer_round_trip(const struct transfer *t)
 {
 	struct tcp_info info = { .tcpi_min_rtt = 0 };
 	socklen_t length = sizeof(info);

@@ -97,6 +97,7 @@ struct transfer_moved {
 #define WANT_HOLDINGS	3	/* what does it have? @least: one of HOLDINGS_* */
 #define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
 #define WANT_MOVE	5	/* take the receiver's new address */
+#define WANT_STATUS	6	/* how is the source? See status.h. */
 
 /* The answer to WANT_ANSWER with ASK_LASTING: no, and the source will tell when that changes. */
 #define LASTING_NO	UINT64_MAX
@@ -159,6 +160,7 @@ int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h);
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer);
+uint64_t transfer_round_trip(const struct transfer *t);
 void transfer_end(struct transfer *t);
 int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s);

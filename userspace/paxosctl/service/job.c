@@ -10,6 +10,7 @@
 #include "health/health.h"
 #include "helper/run.h"
 #include "metrics/metrics.h"
+#include "peer/status.h"
 #include "service.h"
 #include "snapshot/snapshot.h"
 #include "socket.h"
@@ -29,6 +30,7 @@ static int job_helper(struct ctl *ctl, const char *name)
 {
 	char *word = (char *)name;
 
+	status_set_service(getppid());
 	/* A group that was added by hand runs without that disk. */
 	if (disks_require(store_root()))
 		return EXIT_USAGE;

@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "peer/status.h"
 #include "service.h"
 
 /* All times are in ms. */
@@ -74,11 +75,13 @@ struct task {
  * @task: its processes; the index is the job, or TASK_KEEPER
  * @runs: the kernel has it
  * @ran: the kernel had it at the previous look, or since
+ * @id: its id, if it runs
  * @state: its enum paxos_state, if it runs
  * @stored: it has a stored configuration
  * @was_stored: it had one at the previous look
  * @old: what the older units run of it
  * @wants_start: JOB_START is due, and nothing may be saved until that has added all members
+ * @wants_check: a member waits for a new run of JOB_HEALTH
  * @tried: JOB_START has ended once
  * @stopped: JOB_STOP has begun
  * @left: it is reported as stopped by the operator
@@ -93,11 +96,13 @@ struct served {
 	struct task task[TASKS];
 	bool runs;
 	bool ran;
+	uint32_t id;
 	uint32_t state;
 	bool stored;
 	bool was_stored;
 	unsigned int old;
 	bool wants_start;
+	bool wants_check;
 	bool tried;
 	bool stopped;
 	bool left;
@@ -321,6 +326,11 @@ static void served_reap(struct service *s, struct served *g)
 
 	for (i = 0; i < TASK_KEEPER; i++)
 		task_reap(s, &g->task[i], g->name, &succeeded);
+	if (g->wants_check && !g->task[JOB_HEALTH].pid) {
+		task_hurry(&g->task[JOB_HEALTH]);
+		g->wants_check = false;
+		s->due = true;
+	}
 	if (!task_reap(s, keeper, g->name, &succeeded))
 		return;
 	if (succeeded)
@@ -362,6 +372,7 @@ static int look_running(const struct paxosnl_group *group, void *data)
 	if (g->wants_start && g->state != group->state)
 		task_hurry(&g->task[TASK_KEEPER]);
 	g->runs = true;
+	g->id = group->id;
 	g->state = group->state;
 	if ((g->state != PAXOS_STATE_VOTING && g->state != PAXOS_STATE_LEARNING) ||
 	    group->next_membership || group->moving)
@@ -690,6 +701,14 @@ static void service_retry_starts(struct service *s, bool mount)
 	s->due = true;
 }
 
+static void service_want_check(struct service *s, uint32_t id)
+{
+	struct served *g;
+
+	for (g = s->groups; g; g = g->next)
+		g->wants_check |= g->runs && g->id == id;
+}
+
 /* Sleep until a signal or an event comes. */
 static void service_wait(struct service *s)
 {
@@ -713,6 +732,8 @@ static void service_wait(struct service *s)
 		s->due |= info.ssi_signo != SIGCHLD;
 		if (info.ssi_signo == SIGHUP) {
 			s->restarts = true;
+		} else if ((int)info.ssi_signo == STATUS_SIGNAL) {
+			service_want_check(s, (uint32_t)info.ssi_int);
 		} else if (info.ssi_signo != SIGCHLD && !s->stopping) {
 			s->stopping = true;
 			s->saves_until = now_ms() + LAST_SAVE_MAX;
@@ -761,6 +782,7 @@ int service_supervise(struct ctl *ctl, const struct service_options *options)
 	sigaddset(&signals, SIGHUP);
 	sigaddset(&signals, SIGINT);
 	sigaddset(&signals, SIGTERM);
+	sigaddset(&signals, STATUS_SIGNAL);
 	sigprocmask(SIG_BLOCK, &signals, &s.mask);
 	s.signals = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
 	s.index = json_object();
@@ -787,6 +809,7 @@ int service_supervise(struct ctl *ctl, const struct service_options *options)
 	json_decref(s.index);
 	if (s.signals >= 0)
 		close(s.signals);
+	signal(STATUS_SIGNAL, SIG_IGN);
 	sigprocmask(SIG_SETMASK, &s.mask, NULL);
 	/* A group that was never listed was not stopped either. */
 	return lock < 0 ? EXIT_USAGE : s.unlisted ? EXIT_UNKNOWN : s.rc;

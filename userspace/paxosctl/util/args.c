@@ -77,6 +77,7 @@ const struct option args_options[] = {
 	{ "pretty",	no_argument,		NULL, 'p' },
 	{ "statistics",	no_argument,		NULL, 's' },
 	{ "timestamp",	no_argument,		NULL, 't' },
+	{ "version",	no_argument,		NULL, 'V' },
 	{ "Version",	no_argument,		NULL, 'V' },
 	{ NULL, 0, NULL, 0 }
 };

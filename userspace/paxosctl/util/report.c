@@ -21,6 +21,7 @@
 #define REBUILT	(TROUBLES + 5)
 #define PHASE	(TROUBLES + 6)
 #define HISTORY	(TROUBLES + 7)
+#define STATUS	(TROUBLES + 8)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -57,21 +58,29 @@ static void report_write(const char *group, int kind, const void *bytes, size_t 
 	fd = mkostemp(fresh, O_CLOEXEC);
 	if (fd < 0)
 		return;
-	if (fchmod(fd, 0644) || write(fd, bytes, length) != (ssize_t)length || rename(fresh, path))
+	/* The texts of a check may quote files that only root can read. */
+	if (fchmod(fd, kind == STATUS ? 0600 : 0644) ||
+	    write(fd, bytes, length) != (ssize_t)length || rename(fresh, path))
 		unlink(fresh);
 	close(fd);
 }
 
-static bool report_read(const char *group, int kind, void *bytes, size_t length)
+/* Returns the length of the file, or 0 if it cannot be read or does not fit. */
+static size_t report_read_up_to(const char *group, int kind, void *bytes, size_t room)
 {
 	char path[PATH_MAX], more;
 	const int fd = open(report_path(group, kind, path), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	const bool whole = fd >= 0 && read(fd, bytes, length) == (ssize_t)length &&
-			   !read(fd, &more, 1);
+	const ssize_t length = fd < 0 ? 0 : read(fd, bytes, room);
+	const bool whole = length > 0 && !read(fd, &more, 1);
 
 	if (fd >= 0)
 		close(fd);
-	return whole;
+	return whole ? (size_t)length : 0;
+}
+
+static bool report_read(const char *group, int kind, void *bytes, size_t length)
+{
+	return report_read_up_to(group, kind, bytes, length) == length;
 }
 
 static void report_remove(const char *group, int kind)
@@ -296,6 +305,16 @@ void report_each_verdict(void (*visit)(const char *group, const struct verdict *
 		closedir(dir);
 }
 
+void report_status(const char *group, const void *bytes, size_t length)
+{
+	report_write(group, STATUS, bytes, length);
+}
+
+size_t report_read_status(const char *group, void *bytes, size_t room)
+{
+	return report_read_up_to(group, STATUS, bytes, room);
+}
+
 static const char *module_path(char path[PATH_MAX])
 {
 	snprintf(path, PATH_MAX, "%s/@module", access_root());
@@ -321,6 +340,6 @@ void report_forget(const char *group)
 {
 	int kind;
 
-	for (kind = 0; kind <= HISTORY; kind++)
+	for (kind = 0; kind <= STATUS; kind++)
 		report_remove(group, kind);
 }

@@ -133,6 +133,10 @@ bool report_read_verdict(const char *group, struct verdict *v);
 void report_each_verdict(void (*visit)(const char *group, const struct verdict *v, void *data),
 			 void *data);
 
+/* The same check with its texts, see status_store(). Reading returns the length, 0 = none. */
+void report_status(const char *group, const void *bytes, size_t length);
+size_t report_read_status(const char *group, void *bytes, size_t room);
+
 /* A module was installed for the running kernel. This outlasts the service, until the next boot. */
 void report_module(void);
 bool report_had_module(void);

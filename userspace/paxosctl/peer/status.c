@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The status of a host. A helper may read few files, and a check may hang with a disk. So the
+ * service makes the check, and the helper answers twice: at once with the last result, and then
+ * with a new one.
+ */
+#include <endian.h>
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "status.h"
+#include "util/report.h"
+
+/* Times are in ms. */
+#define CHECK_WAIT	3000
+#define CHECK_PAUSE	20
+#define CHECK_LASTS	30000	/* an older result is from a service that hangs */
+
+#define STATUS_HEAD	offsetof(struct status, finding)
+
+struct stored_status {
+	uint64_t began;
+	struct status status;
+};
+
+static pid_t service;
+
+/* No host may send commands to the terminal of another, or forge further lines there. */
+void make_printable(char *text, size_t size)
+{
+	for (text[size - 1] = '\0'; *text; text++)
+		if (*text < ' ' || *text > '~')
+			*text = '?';
+}
+
+static void clean_finding(struct status_finding *f)
+{
+	make_printable(f->id, sizeof(f->id));
+	make_printable(f->text, sizeof(f->text));
+	make_printable(f->remedy, sizeof(f->remedy));
+}
+
+bool status_same_finding(const struct status_finding *a, const struct status_finding *b)
+{
+	return a->fault == b->fault && a->node == b->node && !strcmp(a->id, b->id) &&
+	       !strcmp(a->text, b->text) && !strcmp(a->remedy, b->remedy);
+}
+
+/* In a full list, a fault replaces the last warning. */
+void status_add(struct status *s, const struct status_finding *f)
+{
+	uint32_t i = s->count;
+
+	if (i < STATUS_FINDINGS) {
+		s->count++;
+	} else {
+		s->omitted++;
+		while (i && s->finding[i - 1].fault)
+			i--;
+		if (!f->fault || !i--)
+			return;
+	}
+	s->finding[i] = *f;
+	clean_finding(&s->finding[i]);
+}
+
+static void swap_numbers(struct status *s, uint32_t count)
+{
+	s->node = htobe32(s->node);
+	s->write_time = htobe32(s->write_time);
+	s->age = htobe32(s->age);
+	s->omitted = htobe32(s->omitted);
+	s->count = htobe32(s->count);
+	while (count--) {
+		s->finding[count].fault = htobe32(s->finding[count].fault);
+		s->finding[count].node = htobe32(s->finding[count].node);
+	}
+}
+
+/* Turn @s into a message, and return its length. */
+size_t status_encode(struct status *s)
+{
+	const uint32_t count = s->count;
+
+	swap_numbers(s, count);
+	return STATUS_HEAD + count * sizeof(*s->finding);
+}
+
+/* Undo status_encode(). Returns 0 or -EPROTO. */
+int status_decode(struct status *s, size_t length)
+{
+	const uint32_t count = length < STATUS_HEAD ? UINT32_MAX : be32toh(s->count);
+	struct status_finding *f;
+
+	if (count > STATUS_FINDINGS || length != STATUS_HEAD + count * sizeof(*f))
+		return -EPROTO;
+	swap_numbers(s, count);
+	make_printable(s->release, sizeof(s->release));
+	for (f = s->finding; f < s->finding + count; f++) {
+		clean_finding(f);
+		if (f->fault > 1 || f->node > PAXOS_NODE_MAX || !*f->id)
+			return -EPROTO;
+	}
+	return 0;
+}
+
+/* Set the fields that need no check. */
+void status_describe(const struct paxosnl_group *g, struct status *s)
+{
+	s->node = g->node;
+	s->write_time = g->journal_size ? g->write_time : STATUS_NONE;
+	snprintf(s->release, sizeof(s->release), "%s", paxosnl_version());
+}
+
+void status_store(const char *group, struct status *s, uint64_t began)
+{
+	struct stored_status file;
+	const size_t length = status_encode(s);
+
+	file.began = began;
+	memcpy(&file.status, s, length);
+	report_status(group, &file, sizeof(file.began) + length);
+}
+
+/* Get the service's last check. It is new if it has begun at the time @asked or later. */
+void status_load(const char *group, struct status *s, uint64_t asked)
+{
+	struct stored_status file = { 0 };
+	const size_t length = report_read_status(group, &file, sizeof(file));
+	const uint64_t age = now_ms() - file.began;
+
+	*s = file.status;
+	if (length < sizeof(file.began) || status_decode(s, length - sizeof(file.began)) ||
+	    age > CHECK_LASTS)
+		*s = (struct status){ .age = STATUS_NONE };
+	else
+		s->age = file.began >= asked ? 0 : (uint32_t)MAX(age, 1);
+}
+
+/* The helper is a job of this process. */
+void status_set_service(pid_t pid)
+{
+	service = pid;
+}
+
+static int status_send(struct transfer *t, const struct store *st, struct status *s)
+{
+	uint64_t length;
+
+	status_describe(&st->group, s);
+	length = htobe64(status_encode(s));
+	return transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, s, be64toh(length));
+}
+
+/* A receiver that has left is no trouble of this host. */
+void status_answer(struct transfer *t, struct store *st)
+{
+	const union sigval group = { .sival_int = (int)st->group.id };
+	const uint64_t asked = now_ms();
+	const bool checks = service && !sigqueue(service, STATUS_SIGNAL, group);
+	struct status s;
+
+	status_load(st->name, &s, asked);
+	if (status_send(t, st, &s))
+		return;
+	do {
+		status_load(st->name, &s, asked);
+	} while (checks && s.age && now_ms() < asked + CHECK_WAIT &&
+		 !poll(&(struct pollfd){ t->fd, POLLIN }, 1, CHECK_PAUSE));
+	status_send(t, st, &s);
+}
+
+/* An earlier release looks for a state beyond all instances, and neither makes nor asks for one. */
+int status_ask(struct transfer *t, struct store *st)
+{
+	return transfer_greet(t, st) ? : transfer_want(t, st, LEAST_BIAS, WANT_STATUS);
+}
+
+/* Get one of the two answers of @node. Returns -EOPNOTSUPP if it runs an earlier release. */
+int status_receive(struct transfer *t, uint32_t node, struct status *s)
+{
+	uint64_t length;
+	const int rc = transfer_get(t, &length, sizeof(length));
+
+	if (rc || !length)
+		return rc ? : -EOPNOTSUPP;
+	length = be64toh(length);
+	if (length > sizeof(*s))
+		return -EPROTO;
+	return transfer_get(t, s, length) ? : status_decode(s, length) ? :
+	       s->node == node ? 0 : -ENXIO;
+}

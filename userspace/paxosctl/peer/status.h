@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What a host tells "cluster status" about itself. Documentation/spec/storage.rst has the form. */
+#ifndef PAXOSCTL_STATUS_H
+#define PAXOSCTL_STATUS_H
+
+#include "transfer.h"
+
+#define STATUS_FINDINGS	16
+#define STATUS_NONE	UINT32_MAX
+
+/* Asks the service for a check. The signal's value is the id of the group. */
+#define STATUS_SIGNAL	SIGRTMIN
+
+struct status_finding {
+	uint32_t fault;		/* 0 = a warning */
+	uint32_t node;		/* the member whose id ends @text, 0 = none */
+	char id[32];
+	char text[512];
+	char remedy[512];
+};
+
+/* A message has this layout, with big-endian numbers and only @count findings. */
+struct status {
+	uint32_t node;
+	uint32_t write_time;	/* ms, STATUS_NONE = there is no journal */
+	uint32_t age;		/* ms since the check; 0 = made for this question, or STATUS_NONE */
+	uint32_t omitted;	/* findings that have not fitted */
+	uint32_t count;
+	char release[28];
+	struct status_finding finding[STATUS_FINDINGS];
+};
+
+void make_printable(char *text, size_t size);
+void status_add(struct status *s, const struct status_finding *f);
+bool status_same_finding(const struct status_finding *a, const struct status_finding *b);
+size_t status_encode(struct status *s);
+int status_decode(struct status *s, size_t length);
+
+void status_describe(const struct paxosnl_group *g, struct status *s);
+void status_store(const char *group, struct status *s, uint64_t began);
+void status_load(const char *group, struct status *s, uint64_t asked);
+
+void status_set_service(pid_t pid);
+void status_answer(struct transfer *t, struct store *st);
+int status_ask(struct transfer *t, struct store *st);
+int status_receive(struct transfer *t, uint32_t node, struct status *s);
+
+#endif /* PAXOSCTL_STATUS_H */
