@@ -24,6 +24,7 @@ paxos-core := \
 	kmod/core/leader/quiesce.o \
 	kmod/core/leader/stall.o \
 	kmod/core/leader/stream.o \
+	kmod/core/leader/survey.o \
 	kmod/core/member/base.o \
 	kmod/core/member/bootstrap.o \
 	kmod/core/member/change.o \

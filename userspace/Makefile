@@ -185,7 +185,8 @@ $(build)/progress_test: override LDFLAGS += \
 $(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv fdatasync \
 	sync_file_range tcp_connect_begin)
 $(build)/helper_test: override LDFLAGS += $(call wrap,paxosnl_group_trim paxosnl_member_dump \
-	paxosnl_channel_open_rights paxosnl_event_read leader_of tcp_listen waitpid poll)
+	paxosnl_channel_open_rights paxosnl_event_read leader_of tcp_listen waitpid poll \
+	leader_abstain)
 kernel := group_explain $(addprefix paxosnl_, \
 	open close fd subscribe event_read barrier_begin barrier_del leader_get submit_close \
 	channel_open channel_open_rights channel_call \

@@ -31,6 +31,7 @@
 			 { PAXOS_WIRE_ANY,	"any" },	\
 			 { PAXOS_WIRE_FAST_ACCEPT, "fast-accept" },	\
 			 { PAXOS_WIRE_FEATURES,	"features" },	\
+			 { PAXOS_WIRE_PING,	"ping" },	\
 			 { PAXOS_WIRE_LIVENESS,	"liveness" })
 
 TRACE_DEFINE_ENUM(PAXOS_WIRE_HELLO);
@@ -51,6 +52,7 @@ TRACE_DEFINE_ENUM(PAXOS_WIRE_SUBMIT);
 TRACE_DEFINE_ENUM(PAXOS_WIRE_ANY);
 TRACE_DEFINE_ENUM(PAXOS_WIRE_FAST_ACCEPT);
 TRACE_DEFINE_ENUM(PAXOS_WIRE_FEATURES);
+TRACE_DEFINE_ENUM(PAXOS_WIRE_PING);
 
 #define show_state(state)						\
 	__print_symbolic(state,						\

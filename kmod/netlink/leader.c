@@ -7,6 +7,7 @@
 #include <linux/paxos.h>
 
 #include "control/owner.h"
+#include "core/leader/survey.h"
 #include "core/state/submission.h"
 #include "core/types/ballot.h"
 #include "family.h"
@@ -14,6 +15,8 @@
 #include "group/timer.h"
 #include "netlink_gen.h"
 #include "output/nlmsg.h"
+
+#define LEADER_SIZE	(PAXOS_NL_MESSAGE_SIZE + sizeof(struct paxos_costs) + 32)
 
 static int put_lead(struct sk_buff *skb, const struct paxos_group *group,
 		    const struct paxos_grant *grant)
@@ -43,6 +46,28 @@ static int put_followed(struct sk_buff *skb, u64 ballot, u8 relay)
 	return 0;
 }
 
+static noinline int put_survey(struct sk_buff *skb, struct paxos_group *group)
+{
+	struct paxos_costs costs;
+	bool known;
+	u32 trip;
+
+	spin_lock_bh(&group->lock);
+	trip = paxos_survey_longest_trip(&group->core);
+	known = paxos_survey_costs(&group->core, &costs);
+	spin_unlock_bh(&group->lock);
+	if (trip && nla_put_u32(skb, PAXOS_A_LEADER_ROUND_TRIP, trip))
+		return -EMSGSIZE;
+	if (!known)
+		return 0;
+	if (nla_put(skb, PAXOS_A_LEADER_COSTS, sizeof(costs.cost), costs.cost) ||
+	    nla_put(skb, PAXOS_A_LEADER_PRIORITIES, sizeof(costs.priority), costs.priority) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_LEADER_BEHIND, costs.behind) ||
+	    (costs.loaded && nla_put_flag(skb, PAXOS_A_LEADER_LOADED)))
+		return -EMSGSIZE;
+	return 0;
+}
+
 static int put_leader(struct sk_buff *skb, struct paxos_group *group)
 {
 	struct paxos_leader leader;
@@ -58,7 +83,7 @@ static int put_leader(struct sk_buff *skb, struct paxos_group *group)
 	if (relay)
 		followed = paxos_core_peer(&group->core, relay)->follows;
 	spin_unlock_bh(&group->lock);
-	if (paxos_nlmsg_put_group(skb, group))
+	if (paxos_nlmsg_put_group(skb, group) || put_survey(skb, group))
 		return -EMSGSIZE;
 	if (!leader.ballot)
 		return put_followed(skb, followed, relay);
@@ -71,7 +96,7 @@ static int put_leader(struct sk_buff *skb, struct paxos_group *group)
 
 int paxos_nl_leader_get_doit(struct sk_buff *skb, struct genl_info *info)
 {
-	return paxos_nl_reply(info, PAXOS_NL_MESSAGE_SIZE, PAXOS_CMD_LEADER_GET, put_leader);
+	return paxos_nl_reply(info, LEADER_SIZE, PAXOS_CMD_LEADER_GET, put_leader);
 }
 
 static int dump_leader(struct sk_buff *skb, struct netlink_callback *cb, struct paxos_group *group)
@@ -97,6 +122,28 @@ int paxos_nl_leader_resign_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_event event = { .type = PAXOS_EVENT_RESIGN };
 
+	if (info->attrs[PAXOS_A_LEADER_SUCCESSOR])
+		event.successor = (u8)nla_get_u32(info->attrs[PAXOS_A_LEADER_SUCCESSOR]);
+	return paxos_nl_step(info, &event);
+}
+
+int paxos_nl_leader_offer_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_OFFER };
+
+	if (info->attrs[PAXOS_A_LEADER_PRIORITY])
+		event.offer.priority = (u8)nla_get_u32(info->attrs[PAXOS_A_LEADER_PRIORITY]);
+	event.offer.drain = info->attrs[PAXOS_A_LEADER_DRAIN];
+	return paxos_nl_step(info, &event) ? :
+	       paxos_nl_reply(info, LEADER_SIZE, PAXOS_CMD_LEADER_OFFER, put_leader);
+}
+
+int paxos_nl_leader_abstain_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_ABSTAIN };
+
+	if (info->attrs[PAXOS_A_LEADER_DURATION])
+		event.abstain = nla_get_u32(info->attrs[PAXOS_A_LEADER_DURATION]);
 	return paxos_nl_step(info, &event);
 }
 

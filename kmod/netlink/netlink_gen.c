@@ -207,9 +207,10 @@ static const struct nla_policy paxos_leader_get_nl_policy[PAXOS_A_LEADER_GROUP_N
 };
 
 /* PAXOS_CMD_LEADER_RESIGN - do */
-static const struct nla_policy paxos_leader_resign_nl_policy[PAXOS_A_LEADER_GROUP_NAME + 1] = {
+static const struct nla_policy paxos_leader_resign_nl_policy[PAXOS_A_LEADER_SUCCESSOR + 1] = {
 	[PAXOS_A_LEADER_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_LEADER_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_LEADER_SUCCESSOR] = NLA_POLICY_RANGE(NLA_U32, 1, 64),
 };
 
 /* PAXOS_CMD_LEADER_ASK - do */
@@ -322,8 +323,23 @@ static const struct nla_policy paxos_entry_restore_nl_policy[PAXOS_A_ENTRY_VALUE
 	[PAXOS_A_ENTRY_VALUE] = { .type = NLA_BINARY, },
 };
 
+/* PAXOS_CMD_LEADER_OFFER - do */
+static const struct nla_policy paxos_leader_offer_nl_policy[PAXOS_A_LEADER_DRAIN + 1] = {
+	[PAXOS_A_LEADER_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_LEADER_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_LEADER_PRIORITY] = NLA_POLICY_MAX(NLA_U32, 255),
+	[PAXOS_A_LEADER_DRAIN] = { .type = NLA_FLAG, },
+};
+
+/* PAXOS_CMD_LEADER_ABSTAIN - do */
+static const struct nla_policy paxos_leader_abstain_nl_policy[PAXOS_A_LEADER_DURATION + 1] = {
+	[PAXOS_A_LEADER_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_LEADER_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_LEADER_DURATION] = { .type = NLA_U32, },
+};
+
 /* Ops table for paxos */
-const struct genl_ops paxos_nl_ops[34] = {
+const struct genl_ops paxos_nl_ops[36] = {
 	{
 		.cmd		= PAXOS_CMD_GROUP_GET,
 		.doit		= paxos_nl_group_get_doit,
@@ -464,7 +480,7 @@ const struct genl_ops paxos_nl_ops[34] = {
 		.cmd		= PAXOS_CMD_LEADER_RESIGN,
 		.doit		= paxos_nl_leader_resign_doit,
 		.policy		= paxos_leader_resign_nl_policy,
-		.maxattr	= PAXOS_A_LEADER_GROUP_NAME,
+		.maxattr	= PAXOS_A_LEADER_SUCCESSOR,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
@@ -563,6 +579,20 @@ const struct genl_ops paxos_nl_ops[34] = {
 		.doit		= paxos_nl_entry_restore_doit,
 		.policy		= paxos_entry_restore_nl_policy,
 		.maxattr	= PAXOS_A_ENTRY_VALUE,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_LEADER_OFFER,
+		.doit		= paxos_nl_leader_offer_doit,
+		.policy		= paxos_leader_offer_nl_policy,
+		.maxattr	= PAXOS_A_LEADER_DRAIN,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_LEADER_ABSTAIN,
+		.doit		= paxos_nl_leader_abstain_doit,
+		.policy		= paxos_leader_abstain_nl_policy,
+		.maxattr	= PAXOS_A_LEADER_DURATION,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 };

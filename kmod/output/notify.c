@@ -207,6 +207,8 @@ void paxos_notify_alarm(struct paxos_group *group, const struct paxos_note *note
 /* If there is no leader, the event has no node attribute. */
 static int put_leader(struct sk_buff *skb, const struct paxos_note *note)
 {
+	if (note->trip && nla_put_u32(skb, PAXOS_A_LEADER_ROUND_TRIP, note->trip))
+		return -EMSGSIZE;
 	if (note->successor)
 		return nla_put_u32(skb, PAXOS_A_LEADER_SUCCESSOR, note->successor);
 	if (!note->node)

@@ -371,6 +371,14 @@ static void any_body(struct paxos_msg *m)
 		m->path.answer = draw() & 1;
 		show("arrived", m->path.answer ? m->path.length : 0);
 		return;
+	case PAXOS_WIRE_PING:
+		ANY(m->ping, serial);
+		ANY(m->ping, stamp);
+		ANY(m->ping, cost);
+		ANY(m->ping, priority);
+		FLAG(m->ping, answer);
+		FLAG(m->ping, round);
+		return;
 	/* Without a default, the compiler demands a case for each new type. */
 	case __PAXOS_WIRE_MAX:
 		abort();

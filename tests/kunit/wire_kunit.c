@@ -467,6 +467,15 @@ static void accepted_batch(struct bed *bed)
 	bed->msg.accepted.batch = U64_MAX;
 }
 
+static void ping_round(struct bed *bed)
+{
+	bed->msg.ping.serial = 1;
+	bed->msg.ping.stamp = U32_MAX;
+	bed->msg.ping.cost = 3;
+	bed->msg.ping.priority = 4;
+	bed->msg.ping.round = true;
+}
+
 static void path_answer(struct bed *bed)
 {
 	bed->msg.path.nonce = 1;
@@ -586,6 +595,7 @@ static const struct sample samples[] = {
 	{ "ACCEPT with parts", PAXOS_WIRE_ACCEPT, accept_parts },
 	{ "ACCEPTED with a batch number", PAXOS_WIRE_ACCEPTED, accepted_batch },
 	{ "PATH, an answer", PAXOS_WIRE_PATH, path_answer },
+	{ "PING", PAXOS_WIRE_PING, ping_round },
 };
 
 KUNIT_ARRAY_PARAM_DESC(samples, samples, desc);
@@ -1222,6 +1232,7 @@ static const struct wrong_field wrong_fields[] = {
 	{ "ANY that ends before it begins", PAXOS_WIRE_ANY, B(any, upto), 2, PAXOS_REASON_FIELD },
 	{ "ANY without an end", PAXOS_WIRE_ANY, B(any, upto), U64_MAX, PAXOS_REASON_FIELD },
 	{ "ANY with an unknown flag", PAXOS_WIRE_ANY, B(any, flags), 4, PAXOS_REASON_FIELD },
+	{ "PING with an unknown flag", PAXOS_WIRE_PING, B(ping, flags), 4, PAXOS_REASON_FIELD },
 	{ "PATH with nonce 0", PAXOS_WIRE_PATH, B(path, nonce), 0, PAXOS_REASON_FIELD },
 	{ "PATH, a short question", PAXOS_WIRE_PATH, B(path, arrived), 0, PAXOS_REASON_FIELD },
 	{ "PATH above the longest datagram", PAXOS_WIRE_PATH, B(path, arrived), PAXOS_WIRE_LONG + 8,

@@ -12,8 +12,8 @@ CC := gcc
 own := $(wildcard *.c check/*.c)
 judge := $(patsubst %,lin/%.o,history search memo text model register counter lock log once)
 objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)) \
-	$(patsubst %,lib/%.o,logic/election logic/proposer logic/rule netlink/name) \
-	port/port.o port/cipher.o $(own:%.c=sim/%.o) $(judge)
+	$(patsubst %,lib/%.o,logic/election logic/placement logic/proposer logic/rule) \
+	lib/netlink/name.o port/port.o port/cipher.o $(own:%.c=sim/%.o) $(judge)
 
 CPPFLAGS := -I$(CORE) -I$(top)/uapi -I$(LIB) -I.
 CFLAGS := -std=gnu11 -g -Wall -Wextra -Werror

@@ -119,6 +119,8 @@ void bulk_timer(struct sim *sim)
 
 	if (!b->at && !begin_load(sim))
 		return wake(sim, QUIET);
+	if (sim->order->load >= LOAD_MAP)
+		return wake(sim, place_turn(sim, CLIENT));
 	do {
 		n = most_open(sim) - sim_node(sim, b->at)->core.submissions.count;
 		n = min(min(n, BATCH), b->count - b->submitted);
@@ -165,6 +167,8 @@ bool bulk_watch(struct sim *sim)
 		b->lost += b->ballot[i] && b->ballot[i] != ballot;
 		b->ballot[i] = ballot;
 	}
+	if (sim->order->load >= LOAD_MAP)
+		return place_is_over(sim);
 	scene_watch(sim);
 	if (sim->now > b->begun + PATIENCE || has_collapsed(sim)) {
 		end_measuring(sim);
@@ -197,6 +201,8 @@ bool bulk_order(struct sim_order *order, const char *kind)
 		[LOAD_CATCH_UP] = "catch-up", [LOAD_IDLE] = "idle", [LOAD_LEARNER] = "learner",
 		[LOAD_RETURN] = "return", [LOAD_HAND_OVER] = "hand-over",
 		[LOAD_HAND_OVER_TWO] = "hand-over-two", [LOAD_PLANNED] = "planned",
+		[LOAD_MAP] = "map", [LOAD_EQUAL] = "equal", [LOAD_BAD_LINK] = "bad-link",
+		[LOAD_BARRED] = "barred", [LOAD_CHASED] = "chased", [LOAD_GAPS] = "gaps",
 	};
 	static const char *const knobs[] = {
 		"nodes=3", "learners=0", "quorum_2=0", "quorum_fast=0", "window=1024",
@@ -221,6 +227,8 @@ bool bulk_order(struct sim_order *order, const char *kind)
 		order_parse(order, "nodes=4");
 		order_parse(order, "learners=1");
 	}
+	if (order->load >= LOAD_MAP)
+		place_order(order);
 	return order->load;
 }
 
@@ -385,6 +393,8 @@ int bulk_compare(const struct sim_order *order, enum sim_trace trace)
 	struct sim_plan plan;
 	bool good = false;
 
+	if (order->load >= LOAD_MAP)
+		return place_play(order, trace);
 	if (order->load >= LOAD_IDLE)
 		return scene_play(order, trace);
 	if (!plan_draw(&plan, order))

@@ -230,6 +230,14 @@ static const struct lie_field fields[] = {
 	FIELD(PATH, path, nonce, NUMBER, 0),
 	FIELD(PATH, path, arrived, NUMBER, 0),
 	FIELD(PATH, path, pad, PAD, 0),
+
+	HEADER(PING),
+	FIELD(PING, ping, serial, NUMBER, 0),
+	FIELD(PING, ping, stamp, NUMBER, 0),
+	FIELD(PING, ping, cost, NUMBER, 0),
+	FIELD(PING, ping, priority, NUMBER, 0),
+	FIELD(PING, ping, flags, BITS, 0),
+	FIELD(PING, ping, pad, PAD, 0),
 };
 
 /* Successive seeds get successive fields. */

@@ -76,13 +76,14 @@ void lie_plan(struct sim_plan *plan, uint64_t seed)
 	plan->trim = rng_chance(&rng, 300) ? 50 : 0;
 	plan->key = rng_chance(&rng, 500);
 	plan->disk = rng_chance(&rng, 300) ? 500 : 0;
-	plan->delay = rng_between(&rng, 200, 3000);
+	plan->delay = rng_between(&rng, type == PAXOS_WIRE_PING ? 3000 : 200,
+				  type == PAXOS_WIRE_PING ? 6000 : 3000);
 	plan->liveness = rng_chance(&rng, 500) || type == PAXOS_WIRE_LIVENESS;
 	plan->fast = rng_chance(&rng, 200) || type == PAXOS_WIRE_ANY ||
 		     type == PAXOS_WIRE_FAST_ACCEPT;
 	plan->bytes = plan->fast && type != PAXOS_WIRE_FRAGMENT && type != PAXOS_WIRE_FETCH &&
 		      type != PAXOS_WIRE_PATH ? 1024 : 3000;
-	if (rng_chance(&rng, 500) || type == PAXOS_WIRE_PATH)
+	if (rng_chance(&rng, 500) || type == PAXOS_WIRE_PATH || type == PAXOS_WIRE_PING)
 		plan->mtu = rng_between(&rng, 1500, 4000);
 }
 

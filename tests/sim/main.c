@@ -33,7 +33,8 @@ static int print_usage(FILE *file)
 	      "       sim { -b | -B } LOAD SEED [NAME=VALUE]...\n"
 	      "       sim -h\n"
 	      "LOAD := { leader | follower | fast | catch-up | idle | learner | return |\n"
-	      "          hand-over | hand-over-two | planned }\n", file);
+	      "          hand-over | hand-over-two | planned | map | equal | bad-link |\n"
+	      "          barred | chased | gaps }\n", file);
 	return 2;
 }
 

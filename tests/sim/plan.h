@@ -116,7 +116,8 @@ struct story;
 	X(older, 0, 1000, SELDOM, 200, 1000, "starts with the extensions of 0.2 only, per mille") \
 	X(rival, 0, 1 << 20, FIXED, 0, 0, "bulk loads: bytes of TCP in the leader's queue") \
 	X(grow, 0, 1000, FAULT, 1, 100, "disk writes after which a journal grows, per mille") \
-	X(encrypt, 0, 1000, FIXED, 0, 0, "starts and changes with \"encrypt\" on, per mille")
+	X(encrypt, 0, 1000, FIXED, 0, 0, "starts and changes with \"encrypt\" on, per mille") \
+	X(seconds, 1, 3600, FIXED, 30, 0, "length of a test of placement")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {
@@ -145,6 +146,12 @@ enum sim_load {
 	LOAD_HAND_OVER,
 	LOAD_HAND_OVER_TWO,
 	LOAD_PLANNED,
+	LOAD_MAP,	/* from here on: see place.c */
+	LOAD_EQUAL,
+	LOAD_BAD_LINK,
+	LOAD_BARRED,
+	LOAD_CHASED,
+	LOAD_GAPS,
 };
 
 /**

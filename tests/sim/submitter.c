@@ -101,6 +101,7 @@ void submitter_done(struct sim *sim, struct sim_node *node, struct paxos_outbox 
 		const struct paxos_slot *slot;
 
 		client_done(sim, node, s);
+		sim->map.unknown += !s->instance;
 		if (!s->instance)
 			continue;
 		slot = paxos_log_find(&node->core.log, s->instance);

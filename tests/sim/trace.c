@@ -232,6 +232,10 @@ static void add_fields(struct text *text, const struct paxos_msg *msg)
 		add(text, "%s, %u bytes", msg->path.answer ? "answer" : "question",
 		    msg->path.length);
 		break;
+	case PAXOS_WIRE_PING:
+		add(text, "%s %u, cost %u", msg->ping.answer ? "answer" : "question",
+		    msg->ping.serial, msg->ping.cost);
+		break;
 	case PAXOS_WIRE_FEATURES:
 		add(text, "%s", msg->features.answer ? "answer" : "question");
 		break;
@@ -240,7 +244,7 @@ static void add_fields(struct text *text, const struct paxos_msg *msg)
 
 static bool is_traced(const struct sim *sim, uint8_t type)
 {
-	if (paxos_wire_is_greeting(type) || type == PAXOS_WIRE_LIVENESS)
+	if (paxos_wire_is_greeting(type) || type == PAXOS_WIRE_LIVENESS || type == PAXOS_WIRE_PING)
 		return sim->trace == SIM_TRACE_ALL;
 	return sim->trace;
 }

@@ -1125,8 +1125,52 @@ attribute-sets:
         name: successor
         type: u32
         doc: >-
-          Id of the voter that should lead next. Only in leader-ntf, if the leader was
+          Id of the voter that should lead next. In leader-ntf only if the leader was
           another node and has named a successor when it resigned.
+        checks:
+          min: 1
+          max: 64
+      -
+        name: round-trip
+        type: u32
+        doc: >-
+          Time in ms that a candidate should add to its waits, for the path to the
+          farthest voter. Absent on a local network.
+      -
+        name: priority
+        type: u32
+        checks:
+          max: 255
+        doc: Priority of the candidate; absent or 0 if it takes no part in placement.
+      -
+        name: drain
+        type: flag
+        doc: The leader holds its values back until its queues are empty, and then measures.
+      -
+        name: duration
+        type: u32
+        doc: Time in ms from now; absent or 0 ends an earlier request.
+      -
+        name: costs
+        type: binary
+        doc: >-
+          One u32 for each node id from 1 to 64, with the microseconds in which that voter
+          reaches a quorum, 0 if that is not known. The attributes costs, priorities and
+          behind are present only while the voters measure.
+      -
+        name: priorities
+        type: binary
+        doc: >-
+          One u8 for each node id, with the priority of its candidate, 0 if the node must
+          not be handed the lead.
+      -
+        name: behind
+        type: u64
+        doc: Bit mask of the voters that have not caught up; bit 0 stands for node 1.
+      -
+        name: loaded
+        type: flag
+        doc: The values of this node fill a link, which may have raised its cost.
   -
     name: barrier
     name-prefix: paxos-a-barrier-
@@ -1915,6 +1959,11 @@ operations:
             - quorum
             - followed
             - relay
+            - round-trip
+            - costs
+            - priorities
+            - behind
+            - loaded
       dump:
         reply: *leader-reply
     -
@@ -1927,6 +1976,7 @@ operations:
           attributes:
             - group-id
             - group-name
+            - successor
     -
       name: leader-ask
       doc: >-
@@ -1951,6 +2001,7 @@ operations:
           - node
           - ballot
           - successor
+          - round-trip
     -
       name: barrier
       doc: >-
@@ -2194,6 +2245,35 @@ operations:
             - sequence
             - kind
             - value
+    -
+      name: leader-offer
+      doc: >-
+        Report that a candidate runs at this node. The report counts for 3.5 seconds. Only
+        a leader with such a candidate lets the voters measure their paths. The reply is
+        that of leader-get.
+      attribute-set: leader
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
+            - priority
+            - drain
+        reply: *leader-reply
+    -
+      name: leader-abstain
+      doc: >-
+        Keep placement from handing the lead to this node for some time. The node can
+        still win an election.
+      attribute-set: leader
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
+            - duration
 
 mcast-groups:
   list:

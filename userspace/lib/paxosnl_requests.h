@@ -1837,6 +1837,27 @@ const char *paxosnl_candidate_error(const struct paxosnl_candidate *c);
  */
 bool paxosnl_candidate_refused(const struct paxosnl_candidate *c);
 
+/**
+ * paxosnl_candidate_set_placement - let the lead move to a better placed voter, or not
+ * @c: the candidate
+ * @on: true, the default: as the leader, the candidate hands over to a voter that reaches a quorum
+ *	clearly faster and has at least its priority. false: it neither gives nor gets the lead for
+ *	that reason.
+ */
+void paxosnl_candidate_set_placement(struct paxosnl_candidate *c, bool on);
+
+/* The costs are the microseconds in which this node and its successor reach a quorum. */
+typedef void (*paxosnl_move_cb)(uint32_t successor, uint32_t own_cost, uint32_t successor_cost,
+				void *data);
+
+/**
+ * paxosnl_candidate_on_move - set a callback for hand-overs to a better placed voter
+ * @c: the candidate
+ * @cb: called after this node has resigned; may be NULL
+ * @data: passed to @cb
+ */
+void paxosnl_candidate_on_move(struct paxosnl_candidate *c, paxosnl_move_cb cb, void *data);
+
 /*
  * The callback of paxosnl_candidate_on_expiry(). Normally @claim is a claim that is about to
  * expire. The callback is also called if the candidate cannot read the claims, and therefore cannot

@@ -288,6 +288,16 @@ static void lower_priority_waits_longer(void)
 	check(last == first + 9 * 25 * MS);
 }
 
+static void round_trip_widens_each_step_of_priority(void)
+{
+	begin(8);
+	step((struct election_event){ .type = ELECTION_LEADER, .trip = 150 * MS });
+	member(2, true, 0, 0);
+	member(3, true, 0, 0);
+	check(election_wake(&e) - now >= 2 * 175 * MS);
+	check(election_wake(&e) - now < 3 * 175 * MS);
+}
+
 /* Node 2 resigns, and names a successor. */
 static void resigns_for(uint32_t successor, unsigned int priority)
 {
@@ -959,6 +969,7 @@ int main(void)
 	run(progress_of_another_candidate_extends_back_off);
 	run(candidate_a_window_behind_a_member_learns_first);
 	run(lower_priority_waits_longer);
+	run(round_trip_widens_each_step_of_priority);
 	run(successor_prepares_at_once_unless_its_priority_is_low);
 	run(other_candidate_leaves_time_for_the_successor);
 	run(next_voter_goes_first_and_the_others_soon);

@@ -25,6 +25,7 @@ static uint64_t durable;	/* instance of the snapshot that a power cut would leav
 static uint64_t at_risk;	/* trim point that was above @durable, 0 = none */
 static bool flush_fails, deleted;
 static bool saves_meanwhile;	/* a snapshot is saved just before the trim */
+static uint32_t abstains;	/* ms for which the node must not be handed the lead */
 
 int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosnl_group *to)
 {
@@ -88,6 +89,12 @@ int __wrap_paxosnl_channel_open_rights(struct paxosnl *nl, const char *name, uin
 
 uint32_t __wrap_leader_of(struct ctl *ctl, const char *name)
 {
+	return 0;
+}
+
+int __wrap_leader_abstain(struct paxosnl *nl, const char *name, uint32_t ms)
+{
+	abstains = ms;
 	return 0;
 }
 
@@ -213,6 +220,17 @@ static void snapshot_of_a_later_version_ends_the_helper(void)
 	check(!group.trim && !system("grep -q paxossn2 \"$PAXOS_STATE_DIR\"/g.node1/snapshot"));
 }
 
+static void node_abstains_from_the_lead_only_during_a_rebuild(void)
+{
+	begin(PAXOS_TRIM_MANUAL);
+	run_helper();
+	check(!abstains);
+	begin(PAXOS_TRIM_MANUAL);
+	group.needs_snapshot = true;
+	run_helper();
+	check(abstains);
+}
+
 int main(void)
 {
 	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1))
@@ -222,5 +240,6 @@ int main(void)
 	run(failed_flush_prevents_the_trim);
 	run(save_during_a_trim_keeps_the_sessions_of_the_trim_point);
 	run(snapshot_of_a_later_version_ends_the_helper);
+	run(node_abstains_from_the_lead_only_during_a_rebuild);
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }

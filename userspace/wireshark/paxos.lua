@@ -22,7 +22,7 @@ local paxos = Proto("paxos", "paxos.ko")
 local types = {
 	"HELLO", "INIT", "PREPARE", "PROMISE", "ACCEPT", "ACCEPTED", "REFUSED", "DECIDED", "LEARN",
 	"VALUES", "FETCH", "FRAGMENT", "HEARTBEAT", "BARRIER", "SUBMIT", "ANY", "FAST_ACCEPT",
-	"FEATURES", "PATH", [LIVENESS] = "LIVENESS",
+	"FEATURES", "PATH", "PING", [LIVENESS] = "LIVENESS",
 }
 local states = { [0] = "configured", "adopted", "voting", "learning", "non-voting" }
 local kinds = { "value", "no-op", "close", "membership", "expire", "topic", "lock" }
@@ -53,7 +53,7 @@ end
 
 define(1, "uint8", [[version sender voters jumps voter.node index options.quorum_1
 	options.quorum_2 options.quorum_fast change.seats change.moved change.jumps seat.node
-	seat.family successor]])
+	seat.family successor priority]])
 define(1, "uint8", "type", base.DEC, types)
 define(1, "uint8", "state", base.DEC, states)
 define(1, "uint8", "entry.kind", base.DEC, kinds)
@@ -61,7 +61,7 @@ define(1, "uint8", "reason", base.DEC, refusals)
 define(2, "uint16", "length entries values further arrived entry.offset seat.port")
 define(2, "uint16", "key newest_key", base.HEX)
 define(4, "uint32", [[group boot above asked stream entry.length options.window options.window_bytes
-	options.alpha]])
+	options.alpha serial stamp cost]])
 define(4, "uint32", "missing", base.HEX)
 define(8, "uint64", [[membership sequence prefix trim saved batch seen from page upto first instance
 	number point base epoch echo_number decided.first decided.upto entry.instance entry.sequence
@@ -310,6 +310,7 @@ local bodies = {
 	FAST_ACCEPT = accept,
 	FEATURES = { "nonce features release flags(answer) 7" },
 	PATH = { "nonce arrived 6", skip_zeros },
+	PING = { "serial stamp cost priority flags(answer,round) 2" },
 }
 
 -- The dissector has no key, so it shows only the parts.

@@ -3,6 +3,7 @@
 
 #include "follow.h"
 #include "quiesce.h"
+#include "survey.h"
 #include "types/ballot.h"
 
 /*
@@ -22,6 +23,7 @@ static void tell_leader(struct paxos_core *core, u64 ballot, u8 successor, struc
 	note->node = ballot ? (u8)paxos_ballot_node(ballot) : 0;
 	note->ballot = ballot;
 	note->successor = successor;
+	note->trip = paxos_survey_longest_trip(core);
 }
 
 /**

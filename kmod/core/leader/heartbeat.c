@@ -9,6 +9,7 @@
 #include "replica/plausible.h"
 #include "stall.h"
 #include "state/flow.h"
+#include "survey.h"
 #include "types/ballot.h"
 
 static void answer_heartbeat(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
@@ -53,6 +54,7 @@ static enum paxos_reason heartbeat_receive_answer(struct paxos_core *core, u8 fr
 	}
 	if (msg->heartbeat.number <= g->heartbeat.answered[i])
 		return PAXOS_REASON_DUPLICATE;
+	paxos_survey_heartbeat(core, from, msg->heartbeat.number - g->heartbeat.answered[i] > 1);
 	g->heartbeat.answered[i] = msg->heartbeat.number;
 	g->heartbeat.answered_at[i] = max(core->now, 1ULL);
 	g->quiesce.epochs[i] = msg->heartbeat.epoch_id;

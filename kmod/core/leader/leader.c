@@ -13,6 +13,7 @@
 #include "stall.h"
 #include "state/flow.h"
 #include "stream.h"
+#include "survey.h"
 #include "types/ballot.h"
 
 /* How long back-pressure slows down this node's own values, see has_backpressure(). */
@@ -460,10 +461,10 @@ static u8 choose_successor(const struct paxos_core *core, u64 able)
 
 		node = (u8)(node % PAXOS_NODE_MAX + 1);
 		if (!(able & paxos_core_others(core) & paxos_node_bit(node)) ||
-		    !paxos_core_hears(core, peer) || peer->state != PAXOS_STATE_VOTING ||
-		    peer->silenced || paxos_flow_is_dead(&peer->flow) ||
-		    peer->prefix + core->log.window <= core->log.prefix)
+		    !paxos_survey_is_ready(core, peer))
 			continue;
+		if (node == core->grant.successor)
+			return node;
 		if (!best || peer->prefix > longest) {
 			best = node;
 			longest = peer->prefix;
@@ -512,6 +513,7 @@ void paxos_leader_end(struct paxos_core *core, u8 why, u64 highest, struct paxos
 	if (!g->ballot)
 		return;
 	g->streams.unsent = 0;
+	core->survey.drains = false;
 	send_resignation(core, why, ob);
 	paxos_flow_probe_again(core, paxos_core_others(core));
 	tell_owner(core, why, highest, ob);
@@ -551,6 +553,14 @@ void paxos_leader_resign(struct paxos_core *core, struct paxos_event *ev,
 {
 	if (!core->grant.ballot)
 		return paxos_refuse(ev, -EHOSTUNREACH, "this node does not lead the group");
+	if (ev->successor) {
+		const u64 able = paxos_features_members(core, PAXOS_FEATURE_SUCCESSOR);
+
+		if (!choose_successor(core, able & paxos_node_bit(ev->successor)))
+			return paxos_refuse(ev, -EAGAIN,
+					    "the successor must be another voter that has caught up");
+	}
+	core->grant.successor = ev->successor;
 	paxos_leader_end(core, PAXOS_GRANT_RESIGNED, 0, ob);
 }
 
@@ -741,6 +751,14 @@ void paxos_leader_probe(struct paxos_core *core, u64 voters, struct paxos_outbox
 		send_heartbeat(core, voters, false, ob);
 }
 
+static bool is_alone(const struct paxos_core *core)
+{
+	const struct paxos_heartbeats *h = &core->grant.heartbeat;
+	const u64 until = h->quorum_at + core->config.timeout_max + h->first_answer_ms;
+
+	return core->now >= until && core->now >= until + paxos_survey_quorum_trip(core);
+}
+
 static void tick_grant(struct paxos_core *core, const struct paxos_node_status *heard,
 		       struct paxos_outbox *ob)
 {
@@ -753,8 +771,7 @@ static void tick_grant(struct paxos_core *core, const struct paxos_node_status *
 	if (paxos_quorum_has(paxos_core_self(core), core->membership.options.quorum.phase_2))
 		g->heartbeat.quorum_at = core->now;
 	/* P38: step down if no quorum answers, so that no client waits for this leader in vain. */
-	if (core->now - g->heartbeat.quorum_at >=
-	    core->config.timeout_max + g->heartbeat.first_answer_ms)
+	if (is_alone(core))
 		return paxos_leader_end(core, PAXOS_GRANT_ALONE, 0, ob);
 	if (paxos_stall_is_over(core, ob))
 		return paxos_leader_end(core, PAXOS_GRANT_STALLED, 0, ob);
@@ -763,6 +780,8 @@ static void tick_grant(struct paxos_core *core, const struct paxos_node_status *
 	/* paxos_leader_prove() ends the grant if it finds that a higher ballot exists. */
 	if (!g->ballot)
 		return;
+	if (core->now >= core->survey.due_at)
+		paxos_survey_tick(core, ob);
 	paxos_quiesce_check(core, heard);
 	if (core->now >= g->heartbeat.due_at) {
 		paxos_leader_beat(core, ob);
@@ -808,6 +827,8 @@ u64 paxos_leader_deadline(const struct paxos_core *core)
 	deadline = min(deadline, paxos_quiesce_deadline(core));
 	if (g->announce.due_at)
 		deadline = min(deadline, g->announce.due_at);
+	if (core->survey.compares)
+		deadline = min(deadline, core->survey.due_at);
 	if (g->fast.wake_at)
 		deadline = min(deadline, g->fast.wake_at);
 	deadline = min(deadline, paxos_stream_deadline(core));

@@ -21,6 +21,16 @@
  */
 #define REFUSED_MS	(2 * PAXOS_RETRY_MAX_MS)
 
+/* A write that takes this much longer than two usual ones counts as hung if the log is full. */
+#define HUNG_MS		100
+
+/* The log cannot be trimmed until the disk answers, so waiting for STALL_MS would gain nothing. */
+static bool is_full_behind_disk(const struct paxos_core *core)
+{
+	return core->waits_at && core->now - core->waits_at >= HUNG_MS + 2ULL * core->write_ms &&
+	       paxos_pool_is_nearly_full(core->log.pool);
+}
+
 static bool has_work(const struct paxos_core *core)
 {
 	const struct paxos_grant *g = &core->grant;
@@ -93,8 +103,15 @@ void paxos_stall_answered(struct paxos_core *core, u8 from, bool full)
 bool paxos_stall_is_over(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	const u64 limit = max_t(u64, STALL_MS, STALL_TIMEOUTS * core->config.timeout_max);
+	const u8 needed = max(core->membership.options.quorum.phase_1,
+			      core->membership.options.quorum.phase_2);
 	struct paxos_grant *g = &core->grant;
 
+	if (is_full_behind_disk(core)) {
+		paxos_quiesce_wake(core);
+		if (paxos_quorum_has(paxos_stall_with_room(core, core->waits_at), needed))
+			return true;
+	}
 	if (g->stall.prefix != core->log.prefix || !has_work(core)) {
 		g->stall.prefix = core->log.prefix;
 		g->stall.since = core->now;

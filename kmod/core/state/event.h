@@ -38,6 +38,8 @@ enum paxos_event_type {
 	PAXOS_EVENT_ADOPT_BASE,	/* a program gives this node the identity from a backup */
 	PAXOS_EVENT_RESTORE,	/* a program adds an entry from a backup */
 	PAXOS_EVENT_ENCRYPT,	/* change the setting "encrypt" */
+	PAXOS_EVENT_OFFER,	/* a candidate reports that it runs */
+	PAXOS_EVENT_ABSTAIN,	/* this node must not be handed the lead for a while */
 };
 
 /**
@@ -67,6 +69,9 @@ enum paxos_event_type {
  * @durable: DURABLE: progress of the journal
  * @hold: HOLD: enum paxos_hold
  * @grant: GRANT: lead with @ballot, beginning at instance @first; RENEW: owner and ballot
+ * @successor: RESIGN: the voter that must lead next, 0 = the core chooses one
+ * @offer: OFFER: see &paxos_survey.priority. With @drain, a leader measures once without its load.
+ * @abstain: ABSTAIN: for so many ms from now
  * @timing: TIMING: the new times in ms, each above 0
  * @submit: SUBMIT: a list of @count submissions, linked by their field @younger. The caller has set
  *	the owner and the value of each. The core either takes all of them, or takes none and sets
@@ -157,6 +162,12 @@ struct paxos_event {
 			u64 ballot;
 			u64 first;
 		} grant;
+		u8 successor;
+		struct {
+			u8 priority;
+			bool drain;
+		} offer;
+		u32 abstain;
 		struct {
 			u32 heartbeat;
 			u32 timeout_min;

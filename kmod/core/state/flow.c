@@ -257,6 +257,8 @@ static void measure_flow(struct paxos_core *core, unsigned int i)
 		f->local_binds = local < room;
 		room = min(room, local);
 	}
+	if (core->survey.drains)
+		room = 0;
 	f->room = room;
 	if (room > 0)
 		return;

@@ -55,6 +55,7 @@ enum paxos_note_type {
  * @node: MEMBER, PROMISE, REFUSED, ALARM: the member; LEADER: the leader, 0 = none
  * @reason: REFUSED: enum paxos_refusal; ALARM: enum paxos_alarm; GRANT: enum paxos_grant_end
  * @kind: CHOSEN: enum paxos_kind
+ * @trip: LEADER: see paxos_survey_longest_trip()
  * @successor: LEADER: the voter that the leader has named when it resigned, 0 = none
  * @whole: PROMISE: the voter has sent its whole promise. A long promise takes several messages,
  *	which are called pages.
@@ -81,6 +82,7 @@ struct paxos_note {
 	u8 node;
 	u8 reason;
 	u8 kind;
+	u16 trip;
 	u8 successor;
 	bool whole;
 	bool quorum;

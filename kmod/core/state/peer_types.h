@@ -6,6 +6,7 @@
 #include "catchup_types.h"
 #include "membership.h"
 #include "order_types.h"
+#include "survey_types.h"
 #include "wire/replay.h"
 #include "wire/wire.h"
 
@@ -312,6 +313,7 @@ struct paxos_path {
  * @supply: the stream that it pulls from this node
  * @features: what its release can do
  * @path: the longest datagram that reaches it
+ * @pings: round trip and loss on the way to it, and its cost
  *
  * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
  * which is a HELLO with a nonce. The member's "answer" is a HELLO that echoes the nonce. The echo
@@ -366,6 +368,7 @@ struct paxos_peer {
 	struct paxos_supply supply;
 	struct paxos_features features;
 	struct paxos_path path;
+	struct paxos_pings pings;
 };
 
 /* Does @header have the same incarnation and boot as the member's last answer to a question? */

@@ -28,6 +28,7 @@ static_assert(sizeof(struct paxos_wire_barrier) == 32, "no holes");
 static_assert(sizeof(struct paxos_wire_submit) == 32, "no holes");
 static_assert(sizeof(struct paxos_wire_any) == 32, "no holes");
 static_assert(sizeof(struct paxos_wire_path) == 16, "no holes");
+static_assert(sizeof(struct paxos_wire_ping) == 16, "no holes");
 static_assert(PAXOS_WIRE_FRAME + sizeof(struct paxos_wire_fragment) + PAXOS_WIRE_FRAGMENT_SIZE <=
 	      PAXOS_WIRE_MAX - PAXOS_WIRE_OVERHEAD, "a FRAGMENT fits");
 static_assert(PAXOS_WIRE_FRAME + sizeof(struct paxos_wire_accept) +

@@ -10,6 +10,7 @@
 #   no-reports: only a warning, which no metric can have; "remedies-service" makes it
 #   slow-disk: only a warning, which "health" makes
 #   twins: only a warning, which "members" makes
+#   leader-far: only a warning, which "placement" makes
 #   log-short: userspace/tests/rebuild_test.c makes the warning, and tests/kv/rebuild.py the fault
 #   state-stranded: "kv-repairs" makes it
 #   no-copy: only a warning, which "copies" makes

@@ -146,6 +146,10 @@ def leads(first):
            os.readlink(f"/proc/self/fd/{opened['fd']}") == 'anon_inode:[paxos]')
     os.close(opened['fd'])
     nl.do('leader-ask', dict(GROUP))
+    nl.do('leader-abstain', dict(GROUP, duration=1))
+    leader = nl.do('leader-offer', dict(GROUP, priority=10))
+    expect(f'offer {leader}', leader['ballot'] == number)
+    refused(errno.EAGAIN, 'another voter', 'leader-resign', successor=1)
     leader = nl.do('leader-get', dict(GROUP))
     expect(f'leader {leader}', leader['node'] == 1 and leader['ballot'] == number and
            leader['first'] == leader['next'] == first and leader['number'] > 0 and

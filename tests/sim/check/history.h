@@ -10,7 +10,7 @@
 
 #include "sim.h"
 
-#define SIM_INSTANCES	16384	/* highest instance that the history can hold */
+#define SIM_INSTANCES	32768	/* highest instance that the history can hold */
 #define SIM_ATTEMPTS	256	/* buckets of the hash table of ballots */
 
 /**

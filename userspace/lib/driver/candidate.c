@@ -15,6 +15,7 @@
 
 #include "expirer.h"
 #include "logic/election.h"
+#include "netlink/leader.h"
 #include "netlink/nl.h"
 
 /*
@@ -28,6 +29,11 @@ struct paxosnl_candidate {
 	struct paxosnl *events;
 	struct election machine;
 	struct expirer expirer;
+	struct placement placement;
+	bool places;
+	uint64_t offer_at;	/* latest time of the next candidate_place() */
+	paxosnl_move_cb move_cb;
+	void *move_data;
 	struct election_report *reports;
 	struct election_action actions[CANDIDATE_ACTIONS];
 	unsigned int begin;
@@ -147,6 +153,7 @@ static void candidate_leader(struct paxosnl_candidate *c, uint64_t ballot)
 		.type = ELECTION_LEADER,
 		.leader = ballot,
 		.successor = c->events->successor,
+		.trip = 1000ull * c->events->round_trip,
 	});
 }
 
@@ -200,6 +207,27 @@ static int candidate_propose(struct paxosnl_candidate *c,
 		proposal.value = "";
 	return paxosnl_ballot_accept(c->nl, c->group, action->ballot,
 				     action->instance, &proposal);
+}
+
+/* Tell the kernel that this candidate runs, and hand the lead over if another voter is better. */
+static void candidate_place(struct paxosnl_candidate *c)
+{
+	const uint32_t priority = c->places && !c->machine.stop ? c->machine.priority : 0;
+	const uint64_t now = nl_now();
+	struct placement_view view;
+	uint32_t to;
+
+	c->offer_at = now + PLACEMENT_PERIOD;
+	/* A module of an earlier release refuses the request. */
+	if (leader_offer(c->events, c->group, priority, c->placement.drain, &view))
+		return;
+	view.leads &= election_leads(&c->machine);
+	to = placement_step(&c->placement, &view, now);
+	if (!to || leader_hand_over(c->events, c->group, to))
+		return;
+	placement_moved(&c->placement, &view, to, now);
+	if (c->move_cb)
+		c->move_cb(to, view.cost[view.leader - 1], view.cost[to - 1], c->move_data);
 }
 
 static bool candidate_is_stale(const struct paxosnl_candidate *c,
@@ -256,6 +284,8 @@ static void candidate_execute(struct paxosnl_candidate *c,
 		break;
 	case ELECTION_RENEW:
 		rc = paxosnl_ballot_renew(c->nl, c->group, action->ballot);
+		if (!rc)
+			candidate_place(c);
 		break;
 	default:
 		rc = candidate_propose(c, action);
@@ -405,6 +435,7 @@ int paxosnl_candidate_open(struct paxosnl_candidate **cp, const char *group,
 	if (!c)
 		return -ENOMEM;
 	memcpy(c->group, group, length);
+	c->places = true;
 	rc = paxosnl_open(&c->nl);
 	expirer_init(&c->expirer, c->nl, c->group);
 	if (!rc)
@@ -452,6 +483,17 @@ void paxosnl_candidate_on_expiry(struct paxosnl_candidate *c, paxosnl_expiry_cb 
 	c->expirer.data = data;
 }
 
+void paxosnl_candidate_set_placement(struct paxosnl_candidate *c, bool on)
+{
+	c->places = on;
+}
+
+void paxosnl_candidate_on_move(struct paxosnl_candidate *c, paxosnl_move_cb cb, void *data)
+{
+	c->move_cb = cb;
+	c->move_data = data;
+}
+
 void candidate_omit_expirer(struct paxosnl_candidate *c)
 {
 	c->expirer.wake = UINT64_MAX;
@@ -464,7 +506,7 @@ static int candidate_wait(struct paxosnl_candidate *c, uint64_t until)
 		{ .fd = paxosnl_fd(c->nl), .events = POLLIN },
 		{ .fd = paxosnl_fd(c->events), .events = POLLIN },
 	};
-	uint64_t wake = MIN(election_wake(&c->machine), c->expirer.wake);
+	uint64_t wake = MIN(election_wake(&c->machine), MIN(c->expirer.wake, c->offer_at));
 	uint64_t now = nl_now();
 	struct timespec wait = { 0 };
 
@@ -507,6 +549,9 @@ int paxosnl_candidate_run(struct paxosnl_candidate *c, unsigned int timeout,
 			candidate_step(c, &timer);
 			candidate_execute_all(c);
 		}
+		/* Being early saves a wake-up. */
+		if (!c->rc && nl_now() + PLACEMENT_PERIOD / 4 >= c->offer_at)
+			candidate_place(c);
 		if (!c->rc && nl_now() >= c->expirer.wake)
 			expirer_step(&c->expirer);
 	} while (!c->rc && !rc && nl_now() < until);
@@ -517,4 +562,5 @@ void paxosnl_candidate_resign(struct paxosnl_candidate *c)
 {
 	candidate_step(c, &(struct election_event){ .type = ELECTION_RESIGN });
 	candidate_execute_all(c);
+	candidate_place(c);
 }

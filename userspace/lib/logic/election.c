@@ -173,7 +173,7 @@ static void election_ask_members(struct election *e, uint64_t now,
 static uint64_t election_max_age(const struct election *e)
 {
 	return 2 * e->group.timeout_max +
-	       ELECTION_PRIORITY_MAX * e->group.timeout_min / 2;
+	       ELECTION_PRIORITY_MAX * (e->group.timeout_min / 2 + e->trip);
 }
 
 static bool election_answered_lately(const struct election *e, uint64_t now,
@@ -242,7 +242,7 @@ static uint64_t election_disk_time(const struct election *e)
 static uint64_t election_prepare_max(const struct election *e)
 {
 	return (max_u64(2 * e->group.timeout_max, PREPARE_MIN) << e->losses) +
-	       2 * election_disk_time(e);
+	       2 * election_disk_time(e) + 2 * e->trip;
 }
 
 /*
@@ -254,6 +254,12 @@ static uint64_t election_finish_max(const struct election *e)
 	uint64_t least = max_u64(FINISH_TIMEOUTS * e->group.timeout_max, FINISH_MIN);
 
 	return min_u64(least << e->losses, max_u64(least, FINISH_MAX)) + election_disk_time(e);
+}
+
+/* Time between two candidates, in which the later one can hear of the earlier one. */
+static uint64_t election_spacing(const struct election *e)
+{
+	return max_u64(e->group.timeout_min / 2, MS) + e->trip;
 }
 
 static void election_follow(struct election *e, uint64_t now)
@@ -279,20 +285,20 @@ static void election_begin(struct election *e, uint64_t now,
 static void election_back_off(struct election *e, uint64_t now, uint64_t least)
 {
 	uint64_t most = max_u64(4 * e->group.timeout_max, min_u64(4 * e->took, BACK_OFF_MAX));
-	uint64_t spread = min_u64(max_u64(e->group.timeout_min / 2, MS) << e->losses, most);
+	uint64_t spread = min_u64(election_spacing(e) << e->losses, most + 4 * e->trip);
 	uint64_t rank = ELECTION_PRIORITY_MAX - e->priority;
 
 	/* A first attempt stays within one step of priority, so that priorities still win. */
 	if (e->turn == ELECTION_FIRST) {
 		spread = 1;
 	} else if (e->turn == ELECTION_LATER) {
-		spread = max_u64(e->group.timeout_min / 2, MS) / 2;
+		spread = election_spacing(e) / 2;
 		least += spread;
 	}
 	e->turn = ELECTION_ANY_TURN;
 	election_enter_phase(e, now, ELECTION_WAITING);
 	e->wake = now + least + election_random(e) % spread +
-		  rank * (e->group.timeout_min / 2);
+		  rank * election_spacing(e);
 }
 
 /* Stop asking if the answers so far show that a quorum follows no leader. */
@@ -334,7 +340,8 @@ static void election_restart(struct election *e, uint64_t now,
  */
 static bool election_other_progresses(const struct election *e)
 {
-	return e->group.prepares && e->group.since < e->group.timeout_max + election_disk_time(e);
+	return e->group.prepares &&
+	       e->group.since < e->group.timeout_max + e->trip + election_disk_time(e);
 }
 
 /*
@@ -354,7 +361,7 @@ static void election_check_others(struct election *e, uint64_t now,
 	if (e->group.promised > e->highest || election_other_progresses(e) ||
 	    election_is_behind(e, now, e->group.prefix)) {
 		e->highest = max_u64(e->highest, e->group.promised);
-		election_back_off(e, now, max_u64(e->group.timeout_min / 2, MS));
+		election_back_off(e, now, election_spacing(e));
 	} else if (election_quorum_has_no_leader(e, now)) {
 		election_begin(e, now, out);
 	} else {
@@ -458,6 +465,9 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 		}
 		e->turn = !successor && e->priority == ELECTION_PRIORITY_MAX &&
 			  election_is_next(e, last) ? ELECTION_FIRST : ELECTION_LATER;
+		/* With a lower priority, the successor still comes first among its equals. */
+		if (successor && successor == e->group.node)
+			e->turn = ELECTION_FIRST;
 		election_restart(e, now, out);
 		break;
 	case ELECTION_ASKING:
@@ -1038,6 +1048,7 @@ void election_step(struct election *e, uint64_t now,
 		election_handle_member(e, now, &event->member, out);
 		break;
 	case ELECTION_LEADER:
+		e->trip = event->trip;
 		election_handle_leader(e, now, event->leader, event->successor, out);
 		break;
 	case ELECTION_BALLOT:

@@ -98,6 +98,7 @@ struct election_member {
  * @member: for ELECTION_MEMBER
  * @leader: for ELECTION_LEADER: ballot of the leader, 0 = none
  * @successor: for ELECTION_LEADER: the voter that a leader has named when it resigned, 0 = none
+ * @trip: for ELECTION_LEADER: round trip to the farthest voter, 0 = short or not known
  * @ballot: for ELECTION_BALLOT
  * @promise: for ELECTION_PROMISE
  * @refused: for ELECTION_REFUSED
@@ -115,6 +116,7 @@ struct election_event {
 		struct {
 			uint64_t leader;
 			uint32_t successor;
+			uint64_t trip;
 		};
 		struct paxosnl_ballot ballot;
 		struct paxosnl_promise promise;
@@ -264,6 +266,7 @@ struct election_peer {
  * @known: @group is valid
  * @peers: the nodes; index 0 is node 1. The entry of this node only tracks this node's promise.
  * @leader: ballot of the leader that this node follows, 0 = none
+ * @trip: see &election_event.trip
  * @wake: time of the next timer
  * @ask_at: time to ask the members again
  * @ask_wait: how long the candidate will wait for answers when it next asks the members
@@ -303,6 +306,7 @@ struct election {
 	bool known;
 	struct election_peer peers[PAXOS_NODE_MAX];
 	uint64_t leader;
+	uint64_t trip;
 	uint64_t wake;
 	uint64_t ask_at;
 	uint64_t ask_wait;

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "leader.h"
 #include "nl.h"
 
 struct leader_dump {
@@ -32,6 +33,7 @@ void leader_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosn
 	leader->followed = nl_u32(tb[PAXOS_A_LEADER_FOLLOWED]);
 	leader->relay = nl_u32(tb[PAXOS_A_LEADER_RELAY]);
 	nl->successor = nl_u32(tb[PAXOS_A_LEADER_SUCCESSOR]);
+	nl->round_trip = nl_u32(tb[PAXOS_A_LEADER_ROUND_TRIP]);
 }
 
 static struct nlmsghdr *leader_request(struct paxosnl *nl, uint8_t command,
@@ -89,4 +91,61 @@ int paxosnl_leader_ask(struct paxosnl *nl, const char *group)
 {
 	return nl_talk(nl, leader_request(nl, PAXOS_CMD_LEADER_ASK, group),
 		       NULL, NULL);
+}
+
+static void costs_copy(void *to, size_t size, const struct nlattr *attr)
+{
+	if (attr && mnl_attr_get_payload_len(attr) == size)
+		memcpy(to, mnl_attr_get_payload(attr), size);
+}
+
+static int costs_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *data)
+{
+	const struct nlattr *tb[PAXOS_A_LEADER_MAX + 1];
+	struct placement_view *view = data;
+
+	nl_parse(nlh, tb, PAXOS_A_LEADER_MAX);
+	if (nl_u32(tb[PAXOS_A_LEADER_NODE]) > PAXOS_NODE_MAX)
+		return nl_error(nl, -EBADMSG, NULL);
+	view->leader = nl_u32(tb[PAXOS_A_LEADER_NODE]);
+	view->leads = view->leader && tb[PAXOS_A_LEADER_FIRST];
+	view->loaded = tb[PAXOS_A_LEADER_LOADED];
+	view->behind = nl_u64(tb[PAXOS_A_LEADER_BEHIND]);
+	costs_copy(view->cost, sizeof(view->cost), tb[PAXOS_A_LEADER_COSTS]);
+	costs_copy(view->priority, sizeof(view->priority), tb[PAXOS_A_LEADER_PRIORITIES]);
+	return 0;
+}
+
+int leader_costs(struct paxosnl *nl, const char *group, struct placement_view *view)
+{
+	memset(view, 0, sizeof(*view));
+	return nl_talk(nl, leader_request(nl, PAXOS_CMD_LEADER_GET, group), costs_cb, view);
+}
+
+int leader_offer(struct paxosnl *nl, const char *group, uint32_t priority, bool drain,
+		 struct placement_view *view)
+{
+	struct nlmsghdr *nlh = leader_request(nl, PAXOS_CMD_LEADER_OFFER, group);
+
+	mnl_attr_put_u32(nlh, PAXOS_A_LEADER_PRIORITY, priority);
+	if (drain)
+		mnl_attr_put(nlh, PAXOS_A_LEADER_DRAIN, 0, "");
+	memset(view, 0, sizeof(*view));
+	return nl_talk(nl, nlh, costs_cb, view);
+}
+
+int leader_abstain(struct paxosnl *nl, const char *group, uint32_t ms)
+{
+	struct nlmsghdr *nlh = leader_request(nl, PAXOS_CMD_LEADER_ABSTAIN, group);
+
+	mnl_attr_put_u32(nlh, PAXOS_A_LEADER_DURATION, ms);
+	return nl_talk(nl, nlh, NULL, NULL);
+}
+
+int leader_hand_over(struct paxosnl *nl, const char *group, uint32_t successor)
+{
+	struct nlmsghdr *nlh = leader_request(nl, PAXOS_CMD_LEADER_RESIGN, group);
+
+	mnl_attr_put_u32(nlh, PAXOS_A_LEADER_SUCCESSOR, successor);
+	return nl_talk(nl, nlh, NULL, NULL);
 }

@@ -118,6 +118,7 @@ struct paxosnl {
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
 	struct paxosnl_member_status member_status;	/* of that member */
 	uint32_t successor;		/* in the leader that was decoded last, 0 = none */
+	uint32_t round_trip;		/* likewise, in ms */
 	struct watch *watch;		/* see watch.h, NULL = none */
 	uint64_t watch_at;		/* earliest time of the next attempt to open one */
 	struct paxosnl_channel *source;	/* without a socket: NULL after its group has ended */

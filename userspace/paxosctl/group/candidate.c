@@ -153,6 +153,22 @@ static void candidate_expiry_cb(const struct paxosnl_claim *claim, const char *w
 	candidate_flush(c);
 }
 
+static void candidate_move_cb(uint32_t successor, uint32_t own_cost, uint32_t successor_cost,
+			      void *data)
+{
+	struct candidate *c = data;
+	struct print *p = &c->ctl->print;
+
+	event_begin(c->ctl, "yields");
+	print_string(p, "group", NULL, c->group);
+	print_number(p, "node", "to node", successor);
+	print_number(p, "successor-cost", ", which reaches a quorum in", successor_cost);
+	print_number(p, "own-cost", "us instead of", own_cost);
+	print_text(p, "us");
+	print_end(p);
+	candidate_flush(c);
+}
+
 static int candidate_failed(const struct paxosnl_candidate *c,
 			    const char *group, int error)
 {
@@ -170,6 +186,7 @@ static int candidate_run(struct ctl *ctl, struct paxosnl_candidate *c,
 
 	ctl->print.oneline = true;
 	paxosnl_candidate_on_expiry(c, candidate_expiry_cb, &candidate);
+	paxosnl_candidate_on_move(c, candidate_move_cb, &candidate);
 	stop_on_signals();
 	signal(SIGPIPE, SIG_IGN);
 	while (!stop_asked()) {
@@ -199,7 +216,8 @@ bool candidate_take_real_time(void)
  * Runs a candidate until a signal comes. To let locks expire, a process may have to read the
  * snapshot from a slow disk. Without @expires, another process must run candidate_expire().
  */
-int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool expires)
+int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool places,
+		    bool expires)
 {
 	struct paxosnl_candidate *c;
 	int rc;
@@ -209,6 +227,7 @@ int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool 
 	rc = paxosnl_candidate_open(&c, group, priority);
 	if (rc && !c)
 		return fail_open(rc);
+	paxosnl_candidate_set_placement(c, places);
 	if (!expires)
 		candidate_omit_expirer(c);
 	if (rc)
@@ -263,8 +282,10 @@ int candidate_expire(struct ctl *ctl, const char *group)
 int leader_run(struct ctl *ctl, int argc, char **argv)
 {
 	uint32_t priority = PRIORITY;
+	bool no_placement = false;
 	struct arg args[] = {
 		{ "priority", ARG_U32, &priority, false, 1, PAXOSNL_PRIORITY_MAX },
+		{ "no-placement", ARG_FLAG, &no_placement },
 	};
 	struct rlimit limit;
 	const char *group;
@@ -275,5 +296,5 @@ int leader_run(struct ctl *ctl, int argc, char **argv)
 		note(ctl, "real-time priority is denied, so this node may lose the lead on a busy host");
 	return args_group(&argc, &argv, &group) ? :
 	       args_parse(argc, argv, args, ARRAY_SIZE(args)) ? :
-	       candidate_elect(ctl, group, priority, true);
+	       candidate_elect(ctl, group, priority, !no_placement, true);
 }

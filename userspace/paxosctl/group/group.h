@@ -57,7 +57,8 @@ int do_leader(struct ctl *ctl, int argc, char **argv);
 /* candidate.c */
 
 bool candidate_take_real_time(void);
-int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool expires);
+int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool places,
+		    bool expires);
 int candidate_expire(struct ctl *ctl, const char *group);
 int leader_run(struct ctl *ctl, int argc, char **argv);
 

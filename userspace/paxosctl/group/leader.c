@@ -84,7 +84,7 @@ static int leader_resign(struct ctl *ctl, int argc, char **argv)
 
 static const struct command commands[] = {
 	{ "show", leader_show, "show [ GROUP ]" },
-	{ "run", leader_run, "run GROUP [ priority N ]" },
+	{ "run", leader_run, "run GROUP [ priority N ] [ no-placement ]" },
 	{ "resign", leader_resign, "resign GROUP" },
 };
 

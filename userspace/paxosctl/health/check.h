@@ -16,6 +16,7 @@ enum finding_kind {
 	IS_NO_SERVICE, IS_SERVICE_ERROR, IS_ENDED_ERROR, IS_UNCHECKED, IS_NO_REPORTS,
 	IS_ADDRESS_GONE, IS_ADDRESS_OLD, IS_KV_DOWN, IS_NO_REAL_TIME, IS_ENCRYPT_DIFFERS,
 	IS_FEW_VOTERS, IS_LINK_DOWN, IS_NO_ROUTE, IS_CONNTRACK_FULL, IS_SEND_DROPPED, IS_ELECTIONS,
+	IS_LEADER_FAR,
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
@@ -168,6 +169,7 @@ void check_elections(struct health *h);
 void check_tcp(struct health *h);
 void check_state(struct health *h);
 void check_room(struct health *h);
+void check_placement(struct health *h);
 void check_rebuild(struct health *h);
 void print_rebuild(const struct health *h);
 void check_applications(struct health *h);

@@ -72,6 +72,7 @@ static const struct {
 	[IS_LEADER_LOST] = { "leader-lost",
 		"allow UDP at the group's port in both directions; \"paxosctl member show %g\" shows who answers",
 	},
+	[IS_LEADER_FAR] = { "leader-far" },
 	[IS_SLOW_DISK] = { "slow-disk" },
 	[IS_DROPS] = { "drops" },
 	[IS_UNREADABLE] = { "unreadable", "repeat the command" },

@@ -103,6 +103,7 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 		check_state(&h);
 		check_applications(&h);
 	}
+	check_placement(&h);
 	check_service(&h);
 	check_boot(&h);
 	return &h;

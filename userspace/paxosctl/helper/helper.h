@@ -44,6 +44,7 @@ struct helper {
 	uint64_t limit;			/* the policy let this instance go in the last round */
 	uint64_t carried;		/* the last position that was to be carried, not passed */
 	uint64_t trimmed_at;
+	uint64_t abstains_until;	/* see step_abstain(), 0 = the node may get the lead */
 	struct eighths eighths;
 	struct search search;
 	uint64_t followed;		/* see application_follow() */

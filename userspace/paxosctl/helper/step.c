@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "helper.h"
+#include "netlink/leader.h"
 
 bool helper_is_crowded(const struct helper *h)
 {
@@ -116,6 +117,20 @@ void helper_release(struct helper *h)
 	step_keep(h, 0);
 }
 
+/* The kernel forgets the request after this many ms, in case the helper is killed. */
+#define ABSTAIN_MS	60000
+
+/* Keep the lead from moving here during a rebuild. After an error, the next step tries again. */
+static void step_abstain(struct helper *h)
+{
+	const bool rebuilds = h->machine.status.phase > PHASE_PASSED || h->machine.resigned;
+
+	if (rebuilds ? now_ms() + ABSTAIN_MS * 9 / 10 < h->abstains_until : !h->abstains_until)
+		return;
+	if (!leader_abstain(h->st.nl, h->st.name, rebuilds ? ABSTAIN_MS : 0))
+		h->abstains_until = rebuilds ? now_ms() + ABSTAIN_MS : 0;
+}
+
 /* Returns the event that is due at once, if any. */
 static struct rebuild_event step_act(struct helper *h, unsigned int actions,
 				     const struct rebuild_view *v, const struct snapshot *s)
@@ -126,6 +141,7 @@ static struct rebuild_event step_act(struct helper *h, unsigned int actions,
 	int rc;
 
 	step_keep(h, r->keep);
+	step_abstain(h);
 	if (actions & DO_STOP)
 		child_stop(&h->child);
 	if (actions & DO_HANG_UP)

@@ -18,12 +18,12 @@
 #include "util/confine.h"
 #include "util/resident.h"
 
-static int job_candidate(struct ctl *ctl, const char *name, uint32_t priority)
+static int job_candidate(struct ctl *ctl, const char *name, const struct service_options *options)
 {
 	report_no_real_time(name, !candidate_take_real_time());
 	resident_avoid_oom_killer();
 	return confine_capabilities(CAP(NET_ADMIN) | CAP(IPC_LOCK)) ? :
-	       candidate_elect(ctl, name, priority, false);
+	       candidate_elect(ctl, name, options->priority, !options->no_placement, false);
 }
 
 static int job_helper(struct ctl *ctl, const char *name)
@@ -135,7 +135,7 @@ static int job_do(struct ctl *ctl, enum job job, const char *name,
 		resident_allow_oom_killer();
 	switch (job) {
 	case JOB_CANDIDATE:
-		return job_candidate(ctl, name, options->priority);
+		return job_candidate(ctl, name, options);
 	case JOB_EXPIRER:
 		return confine_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
 		       candidate_expire(ctl, name);

@@ -70,6 +70,7 @@ static int service_run(struct ctl *ctl, int argc, char **argv)
 	struct service_options options = { .priority = PAXOSNL_PRIORITY_MAX };
 	struct arg args[] = {
 		{ "priority", ARG_U32, &options.priority, false, 1, PAXOSNL_PRIORITY_MAX },
+		{ "no-placement", ARG_FLAG, &options.no_placement },
 		{ "metrics", ARG_TEXT, &options.metrics, false, 1, PATH_MAX },
 	};
 	int rc = args_parse(argc, argv, args, ARRAY_SIZE(args));
@@ -135,7 +136,7 @@ static int service_del(struct ctl *ctl, int argc, char **argv)
 static const struct command commands[] = {
 	{ "show", service_show, "show" },
 	{ "run", service_run,
-	  "run [ priority N ] [ metrics ADDR:PORT ]\n"
+	  "run [ priority N ] [ no-placement ] [ metrics ADDR:PORT ]\n"
 	  "       Start the stored groups, and keep their configuration current. Run a candidate\n"
 	  "       and a helper for each group. The unit paxosd runs this command." },
 	{ "reload", service_reload,

@@ -21,10 +21,12 @@ enum job {
 /**
  * struct service_options - the arguments of "service run"
  * @priority: priority of the candidates
+ * @no_placement: they neither give nor get the lead for a better place
  * @metrics: the address at which to serve metrics, or NULL
  */
 struct service_options {
 	uint32_t priority;
+	bool no_placement;
 	const char *metrics;
 };
 

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Tests of the survey and of hand-overs. tests/sim/place.c has those with delays. P44 */
+
+#include "cluster.h"
+#include "core/leader/survey.h"
+
+static void offer(struct cluster *c, u8 node)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_OFFER, .offer.priority = 7 };
+
+	cluster_do(c, node, &ev);
+}
+
+/* Node 1 leads a group that is in use, and each node has a candidate. */
+static struct cluster *new_group(struct kunit *test)
+{
+	const u64 features = PAXOS_FEATURE_PING | PAXOS_FEATURE_SUCCESSOR;
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_value *value;
+	u8 id, k;
+
+	cluster_lead(c, 1);
+	for (id = 1; id <= 3; id++) {
+		cluster_core(c, id)->config.release.features = features;
+		for (k = 0; k < 3; k++)
+			cluster_core(c, id)->peer[k].features.release.features = features;
+		offer(c, id);
+	}
+	cluster_values(c, 1, &value, 1, 50);
+	KUNIT_ASSERT_EQ(test, cluster_submit(c, 1, CLUSTER_OWNER, &value, 1), 0);
+	cluster_pass(c, 100);
+	return c;
+}
+
+/* Let the leader measure, and get the priority that it has of @node. */
+static u8 priority_of(struct kunit *test, struct cluster *c, u8 node)
+{
+	struct paxos_costs costs;
+
+	paxos_survey_heartbeat(cluster_core(c, 1), 2, true);
+	paxos_survey_heartbeat(cluster_core(c, 1), 3, true);
+	cluster_pass(c, 400);
+	KUNIT_ASSERT_TRUE(test, paxos_survey_costs(cluster_core(c, 1), &costs));
+	return costs.priority[node - 1];
+}
+
+static void fill_log(struct cluster *c, u8 node)
+{
+	struct paxos_pool *pool = cluster_core(c, node)->log.pool;
+
+	pool->limit = pool->used + pool->used / 8;
+}
+
+static void quick_quorum_needs_no_pings(struct kunit *test)
+{
+	struct cluster *c = new_group(test);
+
+	paxos_survey_heartbeat(cluster_core(c, 1), 3, true);
+	cluster_pass(c, 2500);
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_PING], 0);
+}
+
+static void voter_that_abstains_is_not_offered(struct kunit *test)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_ABSTAIN, .abstain = 500 };
+	struct cluster *c = new_group(test);
+
+	cluster_do(c, 2, &ev);
+	KUNIT_EXPECT_EQ(test, priority_of(test, c, 2), 0);
+	KUNIT_EXPECT_EQ(test, priority_of(test, c, 2), 7);
+}
+
+static void full_voter_is_not_offered(struct kunit *test)
+{
+	struct cluster *c = new_group(test);
+
+	fill_log(c, 2);
+	KUNIT_EXPECT_EQ(test, priority_of(test, c, 2), 0);
+	KUNIT_EXPECT_EQ(test, priority_of(test, c, 3), 7);
+}
+
+static void voter_of_an_earlier_release_is_not_asked(struct kunit *test)
+{
+	struct cluster *c = new_group(test);
+
+	cluster_core(c, 1)->peer[1].features.release.features = PAXOS_FEATURE_SUCCESSOR;
+	KUNIT_EXPECT_EQ(test, priority_of(test, c, 2), 0);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->peer[0].pings.reported_at, 0);
+}
+
+static void round_trip_delays_a_failover_by_at_most_500_ms(struct kunit *test)
+{
+	struct cluster *c = new_group(test);
+	struct paxos_core *core = cluster_core(c, 2);
+
+	core->peer[0].pings = (struct paxos_pings){
+		.answered_at = core->now, .lowest = { 3000000, 3000000 },
+	};
+	cluster_pass(c, 2 * core->config.heartbeat);
+	c->node[0]->down = true;
+	cluster_pass(c, 500);
+	KUNIT_EXPECT_NE(test, core->leader.ballot, 0);
+	cluster_pass(c, core->config.timeout_max);
+	KUNIT_EXPECT_EQ(test, core->leader.ballot, 0);
+}
+
+static void leader_does_not_resign_to_a_silenced_voter(struct kunit *test)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_RESIGN, .successor = 3 };
+	struct cluster *c = new_group(test);
+
+	cluster_core(c, 1)->peer[2].silenced = true;
+	cluster_do(c, 1, &ev);
+	KUNIT_EXPECT_EQ(test, ev.error, -EAGAIN);
+	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->grant.ballot, 0);
+}
+
+static void full_leader_with_a_hung_disk_gives_up_if_others_have_room(struct kunit *test)
+{
+	struct cluster *c = new_group(test);
+	struct paxos_core *core = cluster_core(c, 1);
+
+	core->waits_at = core->now;
+	cluster_pass(c, 300);
+	fill_log(c, 2);
+	cluster_pass(c, 100);
+	fill_log(c, 1);
+	cluster_pass(c, 300);
+	KUNIT_EXPECT_NE(test, core->grant.ballot, 0);
+	cluster_core(c, 2)->log.pool->limit = CLUSTER_LOG;
+	cluster_pass(c, 100);
+	KUNIT_EXPECT_EQ(test, core->grant.ballot, 0);
+}
+
+static struct kunit_case survey_cases[] = {
+	KUNIT_CASE(quick_quorum_needs_no_pings),
+	KUNIT_CASE(voter_that_abstains_is_not_offered),
+	KUNIT_CASE(full_voter_is_not_offered),
+	KUNIT_CASE(voter_of_an_earlier_release_is_not_asked),
+	KUNIT_CASE(round_trip_delays_a_failover_by_at_most_500_ms),
+	KUNIT_CASE(leader_does_not_resign_to_a_silenced_voter),
+	KUNIT_CASE(full_leader_with_a_hung_disk_gives_up_if_others_have_room),
+	{}
+};
+
+static struct kunit_suite survey_suite = {
+	.name = "paxos_survey",
+	.exit = cluster_exit,
+	.test_cases = survey_cases,
+};
+
+kunit_test_suite(survey_suite);
