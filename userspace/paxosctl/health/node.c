@@ -16,6 +16,7 @@
 #define RECENT_MS	300000	/* and of drops for this long */
 
 #define ELECTIONS_MS	900000	/* as in the alert PaxosLeaderChanges */
+#define ELECTIONS_GAP	10000	/* "cluster status" can cause checks at any rate */
 
 static enum finding_kind kind_of(uint32_t cause)
 {
@@ -79,7 +80,8 @@ void check_elections(struct health *h)
 
 	if (h->ballot) {
 		if (past->ballot && past->ballot != h->ballot &&
-		    past->membership == h->st.group.membership) {
+		    past->membership == h->st.group.membership &&
+		    now_ms() - at[ELECTIONS - 1] >= ELECTIONS_GAP) {
 			memmove(at, at + 1, (ELECTIONS - 1) * sizeof(*at));
 			at[ELECTIONS - 1] = now_ms();
 		}
