@@ -112,17 +112,19 @@ static bool read_sysctl(const char *path, uint64_t *value)
 }
 
 /* Entries expire all the time, so a table that refuses new ones may be just below its limit. */
-static void check_conntrack(struct health *h)
+static void check_conntrack(struct health *h, bool unsent)
 {
+	/* A port with a "notrack" rule loses nothing. health_glance() has not read the counters. */
+	const uint64_t cut_off = unsent || !h->sends.time ? h->silent : 0;
 	uint64_t count, max;
 
 	if (!read_sysctl(CONNTRACK "count", &count) || !read_sysctl(CONNTRACK "max", &max) ||
 	    !max || count < max - max / 32)
 		return;
-	(h->silent & h->voters ? found_fault : found_warning)(h, IS_CONNTRACK_FULL, 0,
+	(cut_off & h->voters ? found_fault : found_warning)(h, IS_CONNTRACK_FULL, 0,
 		"the conntrack table of this host is full: %" PRIu64 " of %" PRIu64 " entries",
 		count, max);
-	h->unreached |= h->silent;
+	h->unreached |= cut_off;
 }
 
 /* A busy link drops some datagrams too, so only the loss of all of them is a fault. */
@@ -176,7 +178,7 @@ void check_network(struct health *h)
 	if (h->members && !sandbox_root() &&
 	    (h->silent || !h->watch.led || (unsent && report_exists()))) {
 		paxosnl_member_dump(h->st.nl, h->name, check_route_cb, h);
-		check_conntrack(h);
+		check_conntrack(h, unsent);
 		if (unsent && !h->unreached)
 			check_sends(h);
 		list_first(h, before);
