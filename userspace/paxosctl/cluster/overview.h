@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What "cluster status" has found out about a group. Node N has the index N - 1, and that bit. */
+/* A group as "cluster status" sees it. Node N has the index N - 1, and that bit. */
 #ifndef PAXOSCTL_OVERVIEW_H
 #define PAXOSCTL_OVERVIEW_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What a host tells "cluster status" about itself. Documentation/spec/storage.rst has the form. */
+/* The answer of a host to "cluster status". Documentation/spec/storage.rst has the form. */
 #ifndef PAXOSCTL_STATUS_H
 #define PAXOSCTL_STATUS_H
 
