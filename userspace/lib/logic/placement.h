@@ -8,7 +8,7 @@
 /* A leader takes a step with each renewal of its grant, and any other candidate this often. */
 #define PLACEMENT_PERIOD	2200000
 
-/* What the kernel has measured. The index is the node id - 1. */
+/* The kernel's measurements. The index is the node id - 1. */
 struct placement_view {
 	uint32_t leader;			/* 0 = none */
 	bool leads;				/* that is this node */
