@@ -378,6 +378,7 @@ static void any_body(struct paxos_msg *m)
 		ANY(m->ping, priority);
 		FLAG(m->ping, answer);
 		FLAG(m->ping, round);
+		ANY(m->ping, spacing);
 		return;
 	/* Without a default, the compiler demands a case for each new type. */
 	case __PAXOS_WIRE_MAX:

@@ -104,6 +104,20 @@ static void round_trip_delays_a_failover_by_at_most_500_ms(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->leader.ballot, 0);
 }
 
+static void all_candidates_get_the_spacing_of_the_leader(struct kunit *test)
+{
+	struct cluster *c = new_group(test);
+	struct paxos_core *core = cluster_core(c, 1);
+
+	c->node[2]->down = true;
+	core->peer[2].pings = (struct paxos_pings){
+		.answered_at = core->now, .lowest = { 200000, 200000 },
+	};
+	priority_of(test, c, 2);
+	KUNIT_EXPECT_EQ(test, paxos_survey_longest_trip(core), 200);
+	KUNIT_EXPECT_EQ(test, paxos_survey_longest_trip(cluster_core(c, 2)), 200);
+}
+
 static void leader_does_not_resign_to_a_silenced_voter(struct kunit *test)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_RESIGN, .successor = 3 };
@@ -138,6 +152,7 @@ static struct kunit_case survey_cases[] = {
 	KUNIT_CASE(full_voter_is_not_offered),
 	KUNIT_CASE(voter_of_an_earlier_release_is_not_asked),
 	KUNIT_CASE(round_trip_delays_a_failover_by_at_most_500_ms),
+	KUNIT_CASE(all_candidates_get_the_spacing_of_the_leader),
 	KUNIT_CASE(leader_does_not_resign_to_a_silenced_voter),
 	KUNIT_CASE(full_leader_with_a_hung_disk_gives_up_if_others_have_room),
 	{}

@@ -474,6 +474,7 @@ static void ping_round(struct bed *bed)
 	bed->msg.ping.cost = 3;
 	bed->msg.ping.priority = 4;
 	bed->msg.ping.round = true;
+	bed->msg.ping.spacing = 5;
 }
 
 static void path_answer(struct bed *bed)

@@ -237,7 +237,7 @@ static const struct lie_field fields[] = {
 	FIELD(PING, ping, cost, NUMBER, 0),
 	FIELD(PING, ping, priority, NUMBER, 0),
 	FIELD(PING, ping, flags, BITS, 0),
-	FIELD(PING, ping, pad, PAD, 0),
+	FIELD(PING, ping, spacing, NUMBER, 0),
 };
 
 /* Successive seeds get successive fields. */

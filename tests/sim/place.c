@@ -6,7 +6,8 @@
  *
  * map		Random delays and losses. The lead settles within twice the best cost plus 2 ms.
  * equal	The links are equal. The lead never moves.
- * bad-link	The leader's link gets 60 ms, or with an even seed 15 % loss. It leaves in 10 s.
+ * bad-link	The leader's link gets 60 ms, or with an even seed 15 % loss. The lead leaves
+ *		within half of the seconds.
  * barred	The same with delay, but the seed gives the others a reason not to take over.
  * chased	The delay follows the lead. Moves become rarer.
  * gaps		All links are silent for 0.1 s, every two seconds. No node loses its leader.
@@ -217,9 +218,11 @@ static bool judge(const struct sim *sim)
 	printf("%" PRIu64 " values, %u failed", sim->bulk.submitted, m->unknown);
 	switch (sim->order->load) {
 	case LOAD_MAP:
-		return is_well_placed(sim) && moves <= 2 * (1 + m->changes - moves);
+		return is_well_placed(sim) && moves <= 2 * (1 + m->changes - moves) &&
+		       (!m->moves[1] || m->changes > moves);
 	case LOAD_BAD_LINK:
-		return cost == best && moves <= 1 && m->settled_at <= FAULT_AT + 10 * SECOND;
+		return cost == best && moves <= 1 &&
+		       m->settled_at <= FAULT_AT + sim->plan.seconds * SECOND / 2;
 	case LOAD_BARRED:
 		return !moves && cost > best;
 	case LOAD_CHASED:

@@ -1134,7 +1134,7 @@ attribute-sets:
         name: round-trip
         type: u32
         doc: >-
-          Time in ms that a candidate should add to its waits, for the path to the
+          Time in ms that a candidate should add to its waits, for the leader's path to the
           farthest voter. Absent on a local network.
       -
         name: priority

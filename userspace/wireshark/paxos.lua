@@ -58,7 +58,7 @@ define(1, "uint8", "type", base.DEC, types)
 define(1, "uint8", "state", base.DEC, states)
 define(1, "uint8", "entry.kind", base.DEC, kinds)
 define(1, "uint8", "reason", base.DEC, refusals)
-define(2, "uint16", "length entries values further arrived entry.offset seat.port")
+define(2, "uint16", "length entries values further arrived entry.offset seat.port spacing")
 define(2, "uint16", "key newest_key", base.HEX)
 define(4, "uint32", [[group boot above asked stream entry.length options.window options.window_bytes
 	options.alpha serial stamp cost]])
@@ -310,7 +310,7 @@ local bodies = {
 	FAST_ACCEPT = accept,
 	FEATURES = { "nonce features release flags(answer) 7" },
 	PATH = { "nonce arrived 6", skip_zeros },
-	PING = { "serial stamp cost priority flags(answer,round) 2" },
+	PING = { "serial stamp cost priority flags(answer,round) spacing" },
 }
 
 -- The dissector has no key, so it shows only the parts.

@@ -22,6 +22,7 @@
 #define ASKED_MIN	32
 #define ASKED_MAX	4096
 #define BURST_MAX	4	/* more losses in a row are an outage, and tell no rate */
+#define CONGESTED_PART	8U	/* congestion control alone loses less than one in so many */
 #define TRIP_MAX_US	10000000
 #define UNKNOWN		U32_MAX
 
@@ -89,10 +90,19 @@ u32 paxos_survey_quorum_trip(const struct paxos_core *core)
 	return ms == UNKNOWN ? 0 : ms;
 }
 
-/* Get the ms that a candidate adds to its waits for other candidates. */
+/*
+ * Get the ms that a candidate adds to its waits for other candidates. All take the leader's figure,
+ * because a lower priority could win with a shorter one.
+ */
 u16 paxos_survey_longest_trip(const struct paxos_core *core)
 {
-	return (u16)measure_longest(core, paxos_core_trip);
+	return core->now - core->survey.round_at < PAXOS_TRIP_VALID_MS ? core->survey.spacing : 0;
+}
+
+static void note_round(struct paxos_core *core, u32 spacing)
+{
+	core->survey.round_at = core->now;
+	core->survey.spacing = (u16)min_t(u32, spacing, PAXOS_TRIP_MAX_MS);
 }
 
 /* Get 1.5 standard deviations of a count of losses, at least 1. */
@@ -117,12 +127,16 @@ static u32 path_cost(const struct paxos_core *core, u32 trip, u32 lost, u32 aske
 static u32 least_cost(const struct paxos_core *core, const struct paxos_peer *peer)
 {
 	const struct paxos_pings *p = &peer->pings;
+	u32 lost = p->lost - min_t(u32, p->lost, loss_margin(p->lost));
 
 	/* A voter of an earlier release answers only heartbeats. */
 	if (!is_fresh(core, p->answered_at))
 		return 1000U * peer->flow.base;
-	return path_cost(core, min(p->lowest[0], p->lowest[1]),
-			 p->lost - min_t(u32, p->lost, loss_margin(p->lost)), p->asked);
+	/* A queue that the leader's own values fill would drop as much at any other leader. */
+	if (core->now < core->survey.loaded_until && p->mean >= 1000 * LONG_MS &&
+	    lost < p->asked / CONGESTED_PART)
+		lost = 0;
+	return path_cost(core, min(p->lowest[0], p->lowest[1]), lost, p->asked);
 }
 
 static u32 most_cost(const struct paxos_core *core, const struct paxos_peer *peer)
@@ -174,7 +188,11 @@ static void ask_voters(struct paxos_core *core, struct paxos_outbox *ob)
 	out->msg.ping.stamp = clock_us(core);
 	out->msg.ping.cost = s->cost;
 	out->msg.ping.priority = offered_priority(core);
-	out->msg.ping.round = core->grant.ballot;
+	if (!core->grant.ballot)
+		return;
+	note_round(core, measure_longest(core, paxos_core_trip));
+	out->msg.ping.round = true;
+	out->msg.ping.spacing = s->spacing;
 }
 
 /* Count for long, to be exact. Start anew if the last 64 are four standard deviations off. */
@@ -217,9 +235,6 @@ static enum paxos_reason take_answer(struct paxos_core *core, struct paxos_pings
 	p->mean = (7 * p->mean + trip) / 8;
 	p->serial = msg->ping.serial;
 	p->answered_at = core->now;
-	/* A queue that the leader's own values fill would drop as much at any other leader. */
-	if (core->now < core->survey.loaded_until && p->mean >= 1000 * LONG_MS)
-		lost = 0;
 	for (lost = min_t(u32, lost, BURST_MAX); lost; lost--)
 		count_question(p, true);
 	count_question(p, false);
@@ -245,6 +260,8 @@ noinline enum paxos_reason paxos_survey_receive(struct paxos_core *core, u8 from
 		out->msg.ping.stamp = msg->ping.stamp;
 		out->msg.ping.answer = true;
 	}
+	if (msg->ping.round && from == paxos_ballot_node(core->leader.ballot))
+		note_round(core, msg->ping.spacing);
 	if (msg->ping.round && core->state == PAXOS_STATE_VOTING && !core->grant.ballot &&
 	    core->now - core->survey.asked_at >= COMPARE_MS / 4)
 		ask_voters(core, ob);
@@ -293,7 +310,11 @@ noinline void paxos_survey_tick(struct paxos_core *core, struct paxos_outbox *ob
 
 static u32 drain_time(const struct paxos_core *core, const struct paxos_peer *peer)
 {
-	return is_fresh(core, peer->pings.answered_at) ? peer->pings.mean * 3 / 2000 + 2 : 0;
+	const struct paxos_pings *p = &peer->pings;
+	const u32 ms = is_fresh(core, p->answered_at) ? p->mean / 1000 :
+							paxos_flow_rtt(&peer->flow);
+
+	return ms + ms / 2 + 3;
 }
 
 /*
@@ -302,14 +323,17 @@ static u32 drain_time(const struct paxos_core *core, const struct paxos_peer *pe
  */
 void paxos_survey_offer(struct paxos_core *core, const struct paxos_event *ev)
 {
+	const u32 size = core->membership.options.quorum.phase_2;
 	struct paxos_survey *s = &core->survey;
 
 	s->offered_until = core->now + OFFER_MS;
 	s->priority = ev->offer.priority;
 	if (!ev->offer.drain || !core->grant.ballot || !s->compares || s->drains)
 		return;
-	s->drains = true;
-	s->due_at = core->now + min_t(u32, measure_longest(core, drain_time), PAXOS_TRIP_MAX_MS);
+	s->drains = paxos_core_is_proposing(core);
+	s->due_at = core->now;
+	if (s->drains)
+		s->due_at += min_t(u32, measure_quorum(core, size, drain_time), PAXOS_TRIP_MAX_MS);
 }
 
 void paxos_survey_abstain(struct paxos_core *core, const struct paxos_event *ev)

@@ -44,6 +44,8 @@ struct paxos_pings {
  * @asked_at: time of this node's last question
  * @serial: number of that question
  * @cost: the cost in that question
+ * @round_at: time of the last round that this node has begun or heard of
+ * @spacing: see &paxos_wire_ping.spacing, from that round
  * @priority: priority of the candidate, 0 = it takes no part in placement
  * @compares: the leader begins rounds at the high rate
  * @drains: the leader sends no values until @due_at
@@ -58,6 +60,8 @@ struct paxos_survey {
 	u64 asked_at;
 	u32 serial;
 	u32 cost;
+	u64 round_at;
+	u16 spacing;
 	u8 priority;
 	bool compares;
 	bool drains;
