@@ -174,6 +174,9 @@ uint64_t history_whole(const struct attempt *attempt)
 	return whole;
 }
 
+/* &witness.highest before the present step. */
+static uint64_t highest_before;
+
 /* Called before each step. */
 void history_begin(struct sim *sim, struct sim_node *node)
 {
@@ -184,6 +187,7 @@ void history_begin(struct sim *sim, struct sim_node *node)
 		w->number = node->starts;
 	}
 	w->record = node->core.record;
+	highest_before = w->highest;
 }
 
 static struct group *find_group(struct sim *sim, const uint8_t identity[PAXOS_ID_BYTES])
@@ -623,6 +627,11 @@ void history_event(struct sim *sim, struct sim_node *node, const struct paxos_ev
 	if (!w->group || ev->error)
 		return;
 	switch (ev->type) {
+	case PAXOS_EVENT_MESSAGE:
+		/* The node has not read the ballot of a datagram that it holds. */
+		if (ev->message.held && ev->reason == PAXOS_REASON_AHEAD)
+			w->highest = highest_before;
+		return;
 	case PAXOS_EVENT_HAND_OUT:
 		hand_out(w, node, ev);
 		return;
