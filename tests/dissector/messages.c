@@ -274,6 +274,25 @@ static void any_heartbeat(struct paxos_msg *m)
 	any_decided(&m->heartbeat.decided);
 }
 
+static void any_path(struct paxos_msg *m)
+{
+	ANY(m->path, nonce);
+	m->path.length = (u16)(PAXOS_WIRE_LONG - draw() % 900 * 8);
+	m->path.answer = draw() & 1;
+	show("arrived", m->path.answer ? m->path.length : 0);
+}
+
+static void any_ping(struct paxos_msg *m)
+{
+	ANY(m->ping, serial);
+	ANY(m->ping, stamp);
+	ANY(m->ping, cost);
+	ANY(m->ping, priority);
+	FLAG(m->ping, answer);
+	FLAG(m->ping, round);
+	ANY(m->ping, spacing);
+}
+
 static void any_body(struct paxos_msg *m)
 {
 	switch ((enum paxos_wire_type)m->type) {
@@ -366,20 +385,9 @@ static void any_body(struct paxos_msg *m)
 		printf(" release=%s", m->features.release.version);
 		return;
 	case PAXOS_WIRE_PATH:
-		ANY(m->path, nonce);
-		m->path.length = (u16)(PAXOS_WIRE_LONG - draw() % 900 * 8);
-		m->path.answer = draw() & 1;
-		show("arrived", m->path.answer ? m->path.length : 0);
-		return;
+		return any_path(m);
 	case PAXOS_WIRE_PING:
-		ANY(m->ping, serial);
-		ANY(m->ping, stamp);
-		ANY(m->ping, cost);
-		ANY(m->ping, priority);
-		FLAG(m->ping, answer);
-		FLAG(m->ping, round);
-		ANY(m->ping, spacing);
-		return;
+		return any_ping(m);
 	/* Without a default, the compiler demands a case for each new type. */
 	case __PAXOS_WIRE_MAX:
 		abort();

@@ -12,7 +12,6 @@
  * chased	The delay follows the lead. Moves become rarer.
  * gaps		All links are silent for 0.1 s, every two seconds. No node loses its leader.
  */
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim.h"
@@ -215,7 +214,7 @@ static bool judge(const struct sim *sim)
 
 	printf("%u + %u moves, %u changes, the last at %.1f s; cost %.1f ms, best %.1f; ",
 	       m->moves[0], m->moves[1], m->changes, (double)m->settled_at / SECOND, cost, best);
-	printf("%" PRIu64 " values, %u failed", sim->bulk.submitted, m->unknown);
+	printf("%u values, %u failed", (uint32_t)sim->bulk.submitted, m->unknown);
 	switch (sim->order->load) {
 	case LOAD_MAP:
 		return is_well_placed(sim) && moves <= 2 * (1 + m->changes - moves) &&
