@@ -78,7 +78,7 @@ define(1, "bool", [[flags.universal flags.manual flags.journal flags.silenced fl
 	flags.single flags.more flags.kept flags.again flags.run flags.batch flags.last flags.answer
 	flags.resign flags.full flags.closed flags.drain options.fast entry.chosen entry.inline
 	entry.next entry.part flags.lost flags.stop flags.votes flags.stream flags.encrypted
-	flags.encrypt flags.voted flags.loyal]])
+	flags.encrypt flags.voted flags.loyal flags.round]])
 
 local ballots = "ballot highest follows promised decided.ballot entry.ballot change.highest"
 
