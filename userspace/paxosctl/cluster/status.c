@@ -115,6 +115,9 @@ static void question_begin(struct ctl *ctl, struct inquiry *q, uint32_t i, int b
 	rc = paxosnl_open(&ctl->nl) ? : ask(ctl, q, i);
 	if (rc)
 		q->from[i].error = rc;
+	/* The member may just have stopped. Keep the command waiting until its silence shows. */
+	if (ask == ask_member && (rc == -ECONNREFUSED || rc == -EHOSTUNREACH || rc == -ENETUNREACH))
+		poll(NULL, 0, DEADLINE_MS);
 	_exit(EXIT_DONE);
 }
 
