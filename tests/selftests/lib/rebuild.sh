@@ -76,9 +76,9 @@ end_writers() {
 
 # turns COUNT: let the writes fill the log so often
 turns() {
-	local goal all=$((RATE + SHORT_RATE * (${#nodes[@]} - 2)))
+	local goal total=$((RATE + SHORT_RATE * (${#nodes[@]} - 2)))
 
-	goal=$(($(field "${others[0]}" prefix) + $1 * TURN * all / RATE))
+	goal=$(($(field "${others[0]}" prefix) + $1 * TURN * total / RATE))
 	pause $(($1 * TURN / RATE))
 	wait_for $((30 * STRETCH)) slowly prefix_reached "$victim" $goal
 	had_room
