@@ -330,10 +330,9 @@ void paxos_survey_offer(struct paxos_core *core, const struct paxos_event *ev)
 	s->priority = ev->offer.priority;
 	if (!ev->offer.drain || !core->grant.ballot || !s->compares || s->drains)
 		return;
-	s->drains = paxos_core_is_proposing(core);
-	s->due_at = core->now;
-	if (s->drains)
-		s->due_at += min_t(u32, measure_quorum(core, size, drain_time), PAXOS_TRIP_MAX_MS);
+	s->drains = true;
+	s->due_at = core->now +
+		    min_t(u32, measure_quorum(core, size, drain_time), PAXOS_TRIP_MAX_MS);
 }
 
 void paxos_survey_abstain(struct paxos_core *core, const struct paxos_event *ev)
