@@ -30,7 +30,7 @@ begin() {
 	on 1 kv_writer store $((TURN * 5 / 2)) $BYTES $((RATE * 3 / 2)) $((TURN * 5 / 2))
 	wait_for 20 slowly is_trimmed "${nodes[@]}"
 	one_leader "${nodes[@]}"
-	role=$1 victim=$leader others=() writers=() leading=("$leader")
+	role=$1 victim=$leader others=() writers=()
 	[ "$1" = leader ] || victim=$((leader % ${#nodes[@]} + 1))
 	tc -n br qdisc replace dev "p$victim" root tbf rate $((4 * RATE * BYTES))bps burst 64k \
 		latency 20ms
@@ -49,12 +49,11 @@ start_writer() {
 	writers[$1]=$!
 }
 
-# No Put waits for a follower that the others outvote. A victim that has led is such a follower from
-# the start of its rebuild.
+# No Put waits for a follower that the others outvote.
 had_room() {
 	local i
 
-	for i in "${others[@]}" "${leading[@]}"; do
+	for i in "${others[@]}" "$leader"; do
 		[ "$(count "$i" drop-full)" = 0 ] || fail "the log of host $i has been full"
 	done
 }
@@ -102,7 +101,6 @@ end() {
 
 # The victim's rebuild is too slow for the log, until all hosts follow the advice of health.
 returns_with_the_named_size() {
-	leading=()
 	take_named_size "$victim" "${nodes[@]}"
 	wait_for $((90 * STRETCH)) serves "$victim"
 	[ "$(leader_at "${others[0]}")" != "$victim" ] || fail "the host has led during its rebuild"
