@@ -20,10 +20,13 @@
 #define HOLDINGS_S	3
 #define VERIFY_S	120	/* for the source to read its whole snapshot */
 
+#define REDIAL_MS	25	/* until a second connection is tried, see call_redial() */
+
 struct call {
 	struct transfer t;
 	enum { CONNECTING, GREETING, ASKING, ENDED } step;
 	uint64_t due;
+	int spare;	/* the latest further attempt to connect, negative = none */
 };
 
 /*
@@ -154,47 +157,86 @@ static int call_step(struct call *c, struct store *st, uint64_t want, uint64_t l
 	}
 }
 
+static void call_set_spare(struct call *c, int fd)
+{
+	if (c->spare >= 0)
+		close(c->spare);
+	c->spare = fd;
+}
+
+/*
+ * A link that a transfer fills loses packets. TCP repeats a SYN only after a second, and the log
+ * may be full by then. The first attempt goes on, because the member may just be far away.
+ */
+static void call_redial(struct call *c, struct store *st, const struct paxosnl_member *member)
+{
+	if (c->step == CONNECTING)
+		call_set_spare(c, tcp_connect_begin(&(struct tcp_caller){ st }, &member->address));
+}
+
+/* @p has the results of poll() for both sockets. The one that connects first is kept. */
+static bool call_is_ready(struct call *c, const struct pollfd p[2])
+{
+	const bool replaces = !p[0].revents && p[1].revents == POLLOUT;
+
+	if (replaces) {
+		c->t.fd = p[1].fd;
+		c->spare = p[0].fd;
+	}
+	if (p[0].revents || p[1].revents)
+		call_set_spare(c, -1);
+	return p[0].revents || replaces;
+}
+
 /* Wait for each answer, because a source reports a connection that ends early as its trouble. */
 void ask_all(struct store *st, const struct paxosnl_member *member, uint64_t whom, uint64_t want,
 	     uint64_t least, struct reply *reply)
 {
 	struct call call[PAXOS_NODE_MAX], *c;
-	struct pollfd p[PAXOS_NODE_MAX];
-	uint64_t now, due;
+	struct pollfd p[2 * PAXOS_NODE_MAX];
+	uint64_t began, now, due, redial_at;
 	uint32_t i, n;
 
 	for_each_index(i, whom) {
 		const int fd = tcp_connect_begin(&(struct tcp_caller){ st }, &member[i].address);
 
-		call[i] = (struct call){ .t.fd = fd };
+		call[i] = (struct call){ .t.fd = fd, .spare = -1 };
 		reply[i] = (struct reply){ MIN(fd, 0), 0, { member[i].trim, member[i].prefix } };
 		whom &= ~((uint64_t)(fd < 0) << i);
 	}
+	began = now_ms();
+	redial_at = began + REDIAL_MS;
 	while (whom) {
 		now = now_ms();
-		due = UINT64_MAX;
+		due = MAX(redial_at, now);
 		n = 0;
 		for_each_index(i, whom) {
 			c = &call[i];
 			c->due = c->due ? : now + 1000 * (uint64_t)call_patience(c, want, least);
 			due = MIN(due, MAX(c->due, now));
 			p[n++] = (struct pollfd){ c->t.fd, c->step ? POLLIN : POLLOUT };
+			p[n++] = (struct pollfd){ c->spare, POLLOUT };
 		}
 		poll(p, n, (int)(due - now));
 		n = 0;
 		for_each_index(i, whom) {
 			c = &call[i];
-			if (p[n++].revents) {
+			if (call_is_ready(c, &p[2 * n++])) {
 				reply[i].error = call_step(c, st, want, least, &reply[i]);
 				c->due = 0;
 			} else if (now >= c->due || stop_asked()) {
 				reply[i].error = stop_asked() ? -EINTR : -ETIMEDOUT;
+			} else if (now >= redial_at) {
+				call_redial(c, st, &member[i]);
 			}
 			if (reply[i].error || c->step == ENDED) {
 				close(c->t.fd);
+				call_set_spare(c, -1);
 				whom &= ~(1ull << i);
 			}
 		}
+		if (now >= redial_at)
+			redial_at = now + (now - began);
 	}
 }
 
