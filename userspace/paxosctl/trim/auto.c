@@ -18,7 +18,7 @@ struct knowing {
 	uint64_t none_yet;
 };
 
-/* The memory that an entry takes, see Documentation/admin/settings.rst. */
+/* The memory that an entry takes, see Documentation/spec/storage.rst. */
 uint64_t auto_cost(uint32_t length)
 {
 	if (length > 1984)
