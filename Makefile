@@ -22,13 +22,61 @@ SHELL := bash
 
 .PHONY: help
 help:
-	@sed -n 's/^#: //p' $(firstword $(MAKEFILE_LIST))
+	@sed -n 's/^#: \?//p' $(firstword $(MAKEFILE_LIST))
+
+#: Most people need only these targets:
+#:
 
 #: make           build the module for the running kernel or for KDIR=DIR, the library, the tool and
 #:                paxos-kv; name what is missing; "make clean all WERROR=1" stops at any warning
 .PHONY: all
 all:
 	@scripts/build "$(KDIR)"
+
+#: make sandbox   build the tool, and show the counter on three nodes without the module;
+#:                COMMAND=bash runs a shell there
+.PHONY: sandbox
+sandbox:
+	@scripts/sandbox "$$COMMAND"
+
+#: make demo      run five nodes in a virtual machine, and show that they survive failures and a
+#:                power cut
+.PHONY: demo
+demo:
+	@scripts/demo
+
+#: make deb       build the Debian packages into build/deb
+.PHONY: deb
+deb:
+	@scripts/deb
+
+#: make install   install the library, the tool and the module; the module is for the kernel in
+#:                KDIR, or else for the running kernel; DESTDIR=DIR installs below DIR
+.PHONY: install
+install:
+	@scripts/install "$(KDIR)" "$(DESTDIR)"
+
+#: make check     run the main tests, and print the totals; ALSO="style html" adds parts
+.PHONY: check
+check:
+	@scripts/check $(if $(ALSO),--also $(ALSO)) $(PARTS)
+
+#: make kunit-qemu
+#:                run the unit tests in a kernel in QEMU, on two CPUs and with lockdep; T=PREFIX
+#:                selects some
+.PHONY: kunit-qemu
+kunit-qemu:
+	@$(call ktap,scripts/kunit --qemu $(T))
+
+#: make style     run checkpatch, kernel-doc, codespell, shellcheck, flake8, mypy, yamllint,
+#:                mandoc, doc-check and scripts/tidy
+.PHONY: style
+style:
+	@$(call ktap,scripts/style)
+
+#:
+#: The other targets; CONTRIBUTING.md says which tests a change needs:
+#:
 
 #: make module    check that paxos.ko builds for the tested kernels; KDIR=DIR only builds it for one
 .PHONY: module
@@ -46,23 +94,6 @@ oldest:
 .PHONY: readme
 readme:
 	@$(call ktap,tests/readme/start)
-
-#: make sandbox   build the tool, and show the counter on three nodes without the module;
-#:                COMMAND=bash runs a shell there
-.PHONY: sandbox
-sandbox:
-	@scripts/sandbox "$$COMMAND"
-
-#: make demo      run five nodes in a virtual machine, and show that they survive failures and a
-#:                power cut
-.PHONY: demo
-demo:
-	@scripts/demo
-
-#: make check     run the main tests, and print the totals; ALSO="style html" adds parts
-.PHONY: check
-check:
-	@scripts/check $(if $(ALSO),--also $(ALSO)) $(PARTS)
 
 #: make check-all run the tests, and print the totals; it leaves out soak, coverage, repeat, demo,
 #:                new inputs of fuzz, the kv tests costs and scale, and all of bench but SHORT=1;
@@ -83,13 +114,6 @@ unit:
 .PHONY: kunit
 kunit:
 	@$(call ktap,scripts/kunit $(T))
-
-#: make kunit-qemu
-#:                run the unit tests in a kernel in QEMU, on two CPUs and with lockdep; T=PREFIX
-#:                selects some
-.PHONY: kunit-qemu
-kunit-qemu:
-	@$(call ktap,scripts/kunit --qemu $(T))
 
 #: make selftest  test whole clusters in QEMU, on the stock kernels; T=PREFIX selects some,
 #:                T='NAME$' one, RUNS=check those of make check, RUNS=rest the others; SEED=1
@@ -247,12 +271,6 @@ mutants:
 coverage:
 	@$(call ktap,SEEDS=$(SEEDS) FUZZ_SECONDS=$(or $(SECONDS),60) scripts/coverage)
 
-#: make style     run checkpatch, kernel-doc, codespell, shellcheck, flake8, mypy, yamllint,
-#:                mandoc, doc-check and scripts/tidy
-.PHONY: style
-style:
-	@$(call ktap,scripts/style)
-
 #: make ci        test how .ci/run chooses and counts its tests, and what check-all records
 .PHONY: ci
 ci:
@@ -262,12 +280,6 @@ ci:
 .PHONY: html
 html:
 	@$(call ktap,scripts/html)
-
-#: make install   install the library, the tool and the module; the module is for the kernel in
-#:                KDIR, or else for the running kernel; DESTDIR=DIR installs below DIR
-.PHONY: install
-install:
-	@scripts/install "$(KDIR)" "$(DESTDIR)"
 
 #: make dkms-install
 #:                likewise, but put the module's source into /usr/src, for "dkms install"
@@ -280,11 +292,6 @@ dkms-install:
 uninstall:
 	@scripts/uninstall "$(DESTDIR)"
 	@$(MAKE) -s -C userspace uninstall DESTDIR="$(if $(DESTDIR),$$(realpath -m "$(DESTDIR)"))"
-
-#: make deb       build the Debian packages into build/deb
-.PHONY: deb
-deb:
-	@scripts/deb
 
 #: make clean     remove build/
 .PHONY: clean
