@@ -36,6 +36,7 @@
  *	2	an error
  *	3	the limit on the number of states was reached, so the search is incomplete
  */
+#include <sodium.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -450,6 +451,8 @@ int main(int argc, char **argv)
 	bool complete;
 	int i;
 
+	if (sodium_init() < 0)
+		abort();
 	for (i = 1; i < argc; i++) {
 		char *value = strchr(argv[i], '=');
 

@@ -13,6 +13,7 @@
 #include <errno.h>
 #include <malloc.h>
 #include <signal.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
@@ -272,6 +273,8 @@ int main(int argc, char **argv)
 	char mode = '\0';
 	int i, rc;
 
+	if (sodium_init() < 0)
+		abort();
 	if (argc == 2 && !strcmp(argv[1], "-h")) {
 		print_usage(stdout);
 		plan_help();

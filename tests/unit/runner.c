@@ -9,6 +9,7 @@
  * that have this prefix.
  */
 #include <fnmatch.h>
+#include <sodium.h>
 #include <stdarg.h>
 
 #include "kunit/test.h"
@@ -427,6 +428,8 @@ int main(int argc, char **argv)
 	unsigned int n = 0, no = 0;
 	size_t i;
 
+	if (sodium_init() < 0)
+		abort();
 	/* Print each line at once, so that a crash loses no output. */
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	for (i = 0; i < suites_n; i++)

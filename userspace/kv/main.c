@@ -3,6 +3,7 @@
 #include <limits.h>
 #include <sched.h>
 #include <signal.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -199,6 +200,8 @@ static void serve(void)
 
 int main(int argc, char **argv)
 {
+	if (sodium_init() < 0)
+		die(EXIT_FAILED, "cannot start libsodium");
 	options_parse(&options, argc, argv);
 	switch (options.task) {
 	case SERVE:

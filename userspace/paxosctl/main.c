@@ -3,6 +3,7 @@
  * paxosctl - configure groups, propose values and read the log of paxos.ko
  */
 #include <fcntl.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -41,6 +42,8 @@ int main(int argc, char **argv)
 	int opt, rc, words = argc;
 
 	keep_standard_files();
+	if (sodium_init() < 0)
+		return fail("cannot start libsodium");
 	/* One write for each line, so that the messages of parallel commands do not mix. */
 	setlinebuf(stderr);
 	print_init(&ctl.print, stdout, false, false);

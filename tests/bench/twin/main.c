@@ -5,6 +5,7 @@
  * PATH.
  */
 #include <errno.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
@@ -76,6 +77,8 @@ int main(int argc, char **argv)
 	struct epoll_event udp = { .events = EPOLLIN };
 	int epoll;
 
+	if (sodium_init() < 0)
+		abort();
 	if (argc < 3 || argc > 4) {
 		fprintf(stderr, "usage: twin NODE NODES [PATH]\n");
 		return 1;

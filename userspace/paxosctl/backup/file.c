@@ -269,8 +269,6 @@ int backup_open(struct backup *b, const char *path, const char *name)
 	struct stat file;
 
 	*b = (struct backup){ .path = name, .sessions.fd = -1, .snapshot.fd = -1 };
-	if (sodium_init() < 0)
-		return fail("cannot start libsodium");
 	if (!stat(path, &file) && !S_ISREG(file.st_mode))
 		return fail("backup \"%s\" is no regular file", name);
 	b->file = fopen(path, "re");

@@ -466,8 +466,6 @@ int backup_save(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	s.path = *argv;
-	if (sodium_init() < 0)
-		return fail("cannot start libsodium");
 	if (store_init(&s.st, ctl->nl, name))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	watch_keep(ctl->nl, name);

@@ -9,7 +9,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sodium.h>
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -319,8 +318,8 @@ int cluster_status(struct ctl *ctl, int argc, char **argv)
 
 	rc = argc ? args_group(&argc, &argv, &name) : EXIT_DONE;
 	rc = rc ? : args_parse(argc, argv, args, ARRAY_SIZE(args)) ? : ctl_open(ctl);
-	if (rc || sodium_init() < 0)
-		return rc ? : fail("cannot start libsodium");
+	if (rc)
+		return rc;
 	names = json_object();
 	if (name)
 		json_object_set_new(names, name, json_true());

@@ -7,7 +7,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -195,7 +194,7 @@ static int keeper_run(struct ctl *ctl, struct keeper *k, const sigset_t *set)
 
 	prctl(PR_SET_NAME, "paxos-sandbox");
 	if (signals < 0 || prctl(PR_SET_CHILD_SUBREAPER, 1) || prctl(PR_SET_PDEATHSIG, SIGTERM) ||
-	    getppid() != k->parent || sodium_init() < 0)
+	    getppid() != k->parent)
 		return fail_process();
 	rc = enclose_bar_module() ? : keeper_start(ctl, k, signals);
 	if (rc)

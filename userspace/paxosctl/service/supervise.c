@@ -786,7 +786,7 @@ int service_supervise(struct ctl *ctl, const struct service_options *options)
 	sigprocmask(SIG_BLOCK, &signals, &s.mask);
 	s.signals = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
 	s.index = json_object();
-	if (s.signals < 0 || !s.index || sodium_init() < 0)
+	if (s.signals < 0 || !s.index)
 		fail("cannot start the service: %s", strerror(errno));
 	else
 		lock = service_claim();
