@@ -84,6 +84,7 @@ paxos-kernel := \
 	kmod/control/peer.o \
 	kmod/control/submit.o \
 	kmod/group/addr.o \
+	kmod/group/aead.o \
 	kmod/group/backlog.o \
 	kmod/group/cipher.o \
 	kmod/group/demux.o \
@@ -99,6 +100,7 @@ paxos-kernel := \
 	kmod/group/timer.o \
 	kmod/group/trace.o \
 	kmod/group/universal.o \
+	kmod/group/wipe.o \
 	kmod/input/journal_work.o \
 	kmod/input/receive.o \
 	kmod/input/tick.o \

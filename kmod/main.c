@@ -17,6 +17,7 @@
 #include "group/stats.h"
 #include "group/thread.h"
 #include "group/universal.h"
+#include "group/wipe.h"
 #include "input/tick.h"
 #include "netlink/family.h"
 #include "output/disk.h"
@@ -107,9 +108,12 @@ static int __init paxos_init(void)
 	paxos_universal_init();
 	/* The members must know that this node can encrypt before one of them begins to. */
 	paxos_cipher_load();
-	err = register_pernet_subsys(&net_ops);
+	err = paxos_wipe_init();
 	if (err)
 		goto quota;
+	err = register_pernet_subsys(&net_ops);
+	if (err)
+		goto wipe;
 	err = paxos_machine_init();
 	if (err)
 		goto net;
@@ -123,6 +127,8 @@ machine:
 	paxos_machine_uninit();
 net:
 	unregister_pernet_subsys(&net_ops);
+wipe:
+	paxos_wipe_uninit();
 quota:
 	paxos_cipher_uninit();
 	paxos_universal_uninit();
@@ -147,6 +153,7 @@ static void __exit paxos_exit(void)
 	paxos_netlink_uninit();
 	paxos_machine_uninit();
 	unregister_pernet_subsys(&net_ops);
+	paxos_wipe_uninit();
 	paxos_cipher_uninit();
 	paxos_universal_uninit();
 	paxos_quota_uninit();

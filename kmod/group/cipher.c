@@ -1,131 +1,63 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * XChaCha20-Poly1305 from the kernel's two parts of it: HChaCha20, which every kernel has, makes
- * the key for the ChaCha20-Poly1305 of the crypto API. With xchacha20poly1305_encrypt() this module
- * could not load without the cipher, and symbol_get() refuses that function.
- */
+/* XChaCha20-Poly1305 from the kernel's library, or else from the crypto API. */
 
-#include <crypto/aead.h>
-#include <crypto/paxos_hchacha.h>
-#include <linux/log2.h>
+#include <crypto/chacha20poly1305.h>
+#include <linux/bottom_half.h>
+#include <linux/fips.h>
 #include <linux/mutex.h>
-#include <linux/percpu.h>
-#include <linux/scatterlist.h>
-#include <linux/slab.h>
 
+#include "aead.h"
 #include "cipher.h"
+#include "scratch.h"
 
 #define HEADER		sizeof(struct paxos_wire_header)
-#define IV_SIZE		12
-
-/* This module must load without further modules, and on a kernel that has no crypto API. */
-#define HAS_AEAD	IS_BUILTIN(CONFIG_CRYPTO_AEAD2)
+#define TRAILER		(PAXOS_WIRE_AEAD_TAG + PAXOS_WIRE_NONCE)
 
 /*
- * The crypto API allocates memory if the end of a page splits a stride of the driver. The alignment
- * of a power of two prevents that, except for jumbo datagrams with ARM's strides of several blocks.
+ * depmod counts a weak reference as a dependency, so modprobe loads the library. Without the
+ * library, insmod leaves the reference NULL. symbol_get() refuses these functions.
  */
-#define WORK_SIZE	roundup_pow_of_two(PAXOS_WIRE_LONG)
+typeof(xchacha20poly1305_encrypt) xchacha20poly1305_encrypt __weak;
+typeof(xchacha20poly1305_decrypt) xchacha20poly1305_decrypt __weak;
 
-/**
- * struct cipher_cpu - the cipher of one CPU; paxos_scratch_lock() protects it
- * @tfm: the algorithm, which gets a new key for each message
- * @request: its request
- * @work: the message; scratch memory may be virtual, which a scatterlist cannot describe
- * @sg: describes @work
+/*
+ * Use these only through READ_ONCE(). Code that names a weak symbol may need a global offset table
+ * or a jump to address 0, and the loaders of modules support neither on all architectures.
  */
-struct cipher_cpu {
-	struct crypto_aead *tfm;
-	struct aead_request *request;
-	u8 *work;
-	struct scatterlist sg;
-};
+static typeof(xchacha20poly1305_encrypt) *library_encrypt __ro_after_init =
+	xchacha20poly1305_encrypt;
+static typeof(xchacha20poly1305_decrypt) *library_decrypt __ro_after_init =
+	xchacha20poly1305_decrypt;
 
-static DEFINE_PER_CPU(struct cipher_cpu, cipher_cpus);
 static DEFINE_MUTEX(cipher_mutex);
 static const struct paxos_cipher *loaded;
-
-/* Encrypts or decrypts a copy of the message in @c->work. Returns 0 or a negative errno. */
-static int run_cipher(struct cipher_cpu *c, bool encrypts, const u8 *buf, size_t len,
-		      const u8 *nonce, const u8 *key)
-{
-	const size_t body = paxos_cipher_body(len);
-	u32 subkey[PAXOS_KEY_LEN / sizeof(u32)] __uninitialized;
-	u8 iv[IV_SIZE] = { };
-	int err;
-
-	paxos_hchacha20(subkey, key, nonce);
-	err = crypto_aead_setkey(c->tfm, (const u8 *)subkey, sizeof(subkey));
-	memzero_explicit(subkey, sizeof(subkey));
-	if (err)
-		return err;
-	memcpy(iv + IV_SIZE - 8, nonce + PAXOS_CIPHER_NONCE - 8, 8);
-	memcpy(c->work, buf, len);
-	aead_request_set_crypt(c->request, &c->sg, &c->sg,
-			       encrypts ? body : body + PAXOS_WIRE_AEAD_TAG, iv);
-	return encrypts ? crypto_aead_encrypt(c->request) : crypto_aead_decrypt(c->request);
-}
 
 static void encrypt_message(u8 *buf, size_t len, const u8 nonce[PAXOS_CIPHER_NONCE],
 			    const u8 key[PAXOS_KEY_LEN])
 {
-	struct cipher_cpu *c = this_cpu_ptr(&cipher_cpus);
-	const int err = run_cipher(c, true, buf, len, nonce, key);
-
-	WARN_ON_ONCE(err && err != -ENOMEM);
-	/* The caller sends the buffer in any case, so the plaintext must not stay in it. */
-	if (err)
-		memset(buf + HEADER, 0, len - HEADER);
-	else
-		memcpy(buf + HEADER, c->work + HEADER, len - HEADER);
+	READ_ONCE(library_encrypt)(buf + HEADER, buf + HEADER, paxos_cipher_body(len), buf, HEADER,
+				   nonce, key);
 }
 
 static const u8 *decrypt_message(const u8 *buf, size_t len, const u8 nonce[PAXOS_CIPHER_NONCE],
 				 const u8 key[PAXOS_KEY_LEN])
 {
-	struct cipher_cpu *c = this_cpu_ptr(&cipher_cpus);
+	const size_t sealed = paxos_cipher_body(len) + PAXOS_WIRE_AEAD_TAG;
+	u8 *clear = paxos_scratch()->clear;
 
-	return run_cipher(c, false, buf, len, nonce, key) ? NULL : c->work;
+	if (!READ_ONCE(library_decrypt)(clear + HEADER, buf + HEADER, sealed, buf, HEADER, nonce,
+					key))
+		return NULL;
+	memcpy(clear, buf, HEADER);
+	/* A held datagram is copied whole, and must not take along the bytes of another group. */
+	memcpy(clear + len - TRAILER, buf + len - TRAILER, TRAILER);
+	return clear;
 }
 
-static const struct paxos_cipher cipher = { encrypt_message, decrypt_message };
-
-static int alloc_cpu(struct cipher_cpu *c, int node)
-{
-	/* The mask excludes drivers that sleep or finish later. */
-	struct crypto_aead *tfm = crypto_alloc_aead("rfc7539(chacha20,poly1305)", 0,
-						    CRYPTO_ALG_ASYNC);
-
-	if (IS_ERR(tfm))
-		return PTR_ERR(tfm);
-	c->tfm = tfm;
-	c->request = aead_request_alloc(tfm, GFP_KERNEL);
-	c->work = kzalloc_node(WORK_SIZE, GFP_KERNEL, node);
-	if (!c->request || !c->work)
-		return -ENOMEM;
-	sg_init_one(&c->sg, c->work, WORK_SIZE);
-	aead_request_set_callback(c->request, 0, NULL, NULL);
-	aead_request_set_ad(c->request, HEADER);
-	return 0;
-}
-
-static void free_cpus(void)
-{
-	unsigned int cpu;
-
-	for_each_possible_cpu(cpu) {
-		struct cipher_cpu *c = per_cpu_ptr(&cipher_cpus, cpu);
-
-		kfree_sensitive(c->work);
-		aead_request_free(c->request);
-		if (c->tfm)
-			crypto_free_aead(c->tfm);
-		*c = (struct cipher_cpu){ };
-	}
-}
+static const struct paxos_cipher library = { encrypt_message, decrypt_message };
 
 /* The tag is that of libsodium. Nodes depend on all kernels giving the same result. */
-static bool gives_known_result(struct cipher_cpu *c)
+static bool gives_known_result(const struct paxos_cipher *cipher)
 {
 	static const u8 known[PAXOS_WIRE_AEAD_TAG] = {
 		0xd4, 0xfc, 0x10, 0x97, 0x9e, 0xe0, 0x37, 0x23,
@@ -136,22 +68,26 @@ static bool gives_known_result(struct cipher_cpu *c)
 
 	for (i = 0; i < sizeof(bytes); i++)
 		bytes[i] = i;
-	return !run_cipher(c, true, bytes, sizeof(bytes), bytes + PAXOS_KEY_LEN, bytes) &&
-	       !memcmp(c->work + HEADER + paxos_cipher_body(sizeof(bytes)), known, sizeof(known));
+	local_bh_disable();
+	paxos_scratch_lock();
+	cipher->encrypt(bytes, sizeof(bytes), bytes + PAXOS_KEY_LEN, bytes);
+	paxos_scratch_unlock();
+	local_bh_enable();
+	return !memcmp(bytes + sizeof(bytes) - TRAILER, known, sizeof(known));
 }
 
-static int alloc_cpus(void)
+static int choose_cipher(void)
 {
-	unsigned int cpu;
-	int err;
+	const bool bound = READ_ONCE(library_encrypt) && READ_ONCE(library_decrypt);
+	const struct paxos_cipher *cipher = bound ? &library : paxos_aead_alloc();
 
-	for_each_possible_cpu(cpu) {
-		err = alloc_cpu(per_cpu_ptr(&cipher_cpus, cpu), cpu_to_node(cpu));
-		if (err)
-			return err;
-	}
-	cpu = cpumask_first(cpu_possible_mask);
-	return WARN_ON_ONCE(!gives_known_result(per_cpu_ptr(&cipher_cpus, cpu))) ? -ELIBBAD : 0;
+	if (IS_ERR(cipher))
+		return PTR_ERR(cipher);
+	if (WARN_ON_ONCE(!gives_known_result(cipher)))
+		return -ELIBBAD;
+	/* Release, so that a CPU that sees the cipher also sees its memory. */
+	smp_store_release(&loaded, cipher);
+	return 0;
 }
 
 /**
@@ -162,36 +98,34 @@ static int alloc_cpus(void)
  */
 const struct paxos_cipher *paxos_cipher_get(void)
 {
-	/* Pairs with paxos_cipher_load(). */
+	/* Pairs with choose_cipher(). */
 	return smp_load_acquire(&loaded);
 }
 
 /**
- * paxos_cipher_load - load the kernel's modules for the cipher, unless that is done
+ * paxos_cipher_load - make the cipher ready, unless that is done
  *
  * Context: process.
- * Return: 0 or a negative errno; -EOPNOTSUPP without the crypto API, -ELIBBAD for wrong results.
+ * Return: 0 or a negative errno; -EPERM in FIPS mode, -EOPNOTSUPP with neither the library nor the
+ * crypto API, -ELIBBAD for wrong results.
  */
 int paxos_cipher_load(void)
 {
 	int err;
 
-	if (!HAS_AEAD)
-		return -EOPNOTSUPP;
+	/* Unlike the crypto API, the library does not check this. */
+	if (fips_enabled)
+		return -EPERM;
 	mutex_lock(&cipher_mutex);
-	err = loaded ? 0 : alloc_cpus();
+	err = loaded ? 0 : choose_cipher();
 	if (err)
-		free_cpus();
-	else
-		/* Release, so that a CPU that sees the cipher also sees its memory. */
-		smp_store_release(&loaded, &cipher);
+		paxos_aead_free();
 	mutex_unlock(&cipher_mutex);
 	return err;
 }
 
 void paxos_cipher_uninit(void)
 {
-	if (HAS_AEAD)
-		free_cpus();
+	paxos_aead_free();
 	loaded = NULL;
 }

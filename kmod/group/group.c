@@ -13,6 +13,7 @@
 #include "quota.h"
 #include "stats.h"
 #include "universal.h"
+#include "wipe.h"
 
 /* Number of log pages to free between two calls of cond_resched(). */
 #define CLEAR_PAGES	16
@@ -120,7 +121,7 @@ static void pool_free(struct paxos_pool *pool)
 		void *chunk;
 
 		while ((chunk = paxos_pool_reclaim(pool, c))) {
-			kfree(chunk);
+			kfree_sensitive(chunk);
 			cond_resched();
 		}
 	}
@@ -152,6 +153,7 @@ static void group_free(struct paxos_group *group)
 	kfree(group->key_file);
 	kfree(group->journal_file);
 	kfree_sensitive(group);
+	paxos_wipe_cpus();
 }
 
 /**

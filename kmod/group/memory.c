@@ -39,6 +39,21 @@ static struct paxos_chunk *take_spares(struct paxos_pool *pool, u32 left)
 	return chunks;
 }
 
+/* Frees chunks that may have held values. Only an encrypted group pays for clearing them. */
+static void free_used(const struct paxos_group *group, struct paxos_chunk *chunk)
+{
+	struct paxos_chunk *next;
+
+	if (!READ_ONCE(group->core.overhead)) {
+		paxos_slab_free_chunks(chunk);
+		return;
+	}
+	for (; chunk; chunk = next) {
+		next = chunk->next;
+		kfree_sensitive(chunk);
+	}
+}
+
 /* Returns the chunks that the pool did not need after all. */
 static struct paxos_chunk *give_chunks(struct paxos_pool *pool, enum paxos_chunk_class class,
 				       struct paxos_chunk *chunks)
@@ -84,7 +99,7 @@ static int refill_once(struct paxos_group *group, gfp_t gfp, u32 most, bool *aga
 		*again = true;
 	if (!*again)
 		return 0;
-	paxos_slab_free_chunks(spares);
+	free_used(group, spares);
 	for (c = 0; c < PAXOS_CHUNK_CLASSES; c++) {
 		chunks[c] = paxos_slab_alloc_chunks(c, wants[c], gfp);
 		if (wants[c] && !chunks[c])
@@ -283,7 +298,7 @@ static int shrink_log(struct paxos_group *group, u64 log_size, struct netlink_ex
 			chunks = NULL;
 		}
 		spin_unlock_bh(&group->lock);
-		paxos_slab_free_chunks(chunks);
+		free_used(group, chunks);
 		cond_resched();
 	} while (chunks);
 	if (READ_ONCE(pool->limit) == log_size)

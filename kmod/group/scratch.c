@@ -76,6 +76,22 @@ void paxos_scratch_unlock(void)
 #endif
 
 /**
+ * paxos_scratch_wipe - clear the scratch memory of a CPU, which contains keys and values
+ * @cpu: the CPU
+ *
+ * Context: on @cpu under paxos_scratch_lock(), or anywhere if @cpu can run no step.
+ */
+void paxos_scratch_wipe(unsigned int cpu)
+{
+	struct paxos_scratch *scratch = per_cpu(paxos_scratches, cpu);
+
+	/* Packets may still use the page. It has only bytes that the network has seen. */
+	if (scratch->page.page)
+		put_page(scratch->page.page);
+	memzero_explicit(scratch, sizeof(*scratch));
+}
+
+/**
  * paxos_scratch_init - allocate scratch memory for all possible CPUs
  *
  * Return: 0 or -ENOMEM.
@@ -107,10 +123,9 @@ void paxos_scratch_uninit(void)
 	for_each_possible_cpu(cpu) {
 		struct paxos_scratch *scratch = per_cpu(paxos_scratches, cpu);
 
-		if (scratch && scratch->page.page)
-			put_page(scratch->page.page);
-		/* Clear the memory, because it contains keys. */
-		kvfree_sensitive(scratch, sizeof(*scratch));
+		if (scratch)
+			paxos_scratch_wipe(cpu);
+		kvfree(scratch);
 		per_cpu(paxos_scratches, cpu) = NULL;
 	}
 }

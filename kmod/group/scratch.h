@@ -76,6 +76,9 @@ struct paxos_coalesce {
  * @heard: liveness of the group's members, by node id - 1
  * @coalesce: collects heartbeats, so that heartbeats to the same address share a datagram
  * @subkeys: cache of the keys of recent senders; tag.c derives each key from a group's key
+ * @clear: the received message, after the kernel's library has decrypted it
+ *
+ * While no step runs, paxos_scratch_wipe() may set all of this to zero.
  */
 struct paxos_scratch {
 	bool busy;
@@ -91,6 +94,7 @@ struct paxos_scratch {
 	struct paxos_node_status heard[PAXOS_NODE_MAX];
 	struct paxos_coalesce coalesce;
 	struct paxos_subkeys subkeys;
+	u8 clear[PAXOS_WIRE_LONG];
 };
 
 #ifdef CONFIG_PREEMPT_RT
@@ -113,6 +117,7 @@ static inline struct paxos_scratch *paxos_scratch(void)
 	return this_cpu_read(paxos_scratches);
 }
 
+void paxos_scratch_wipe(unsigned int cpu);
 int paxos_scratch_init(void);
 void paxos_scratch_uninit(void);
 

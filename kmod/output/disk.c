@@ -13,6 +13,7 @@
 #include <linux/magic.h>
 #include <linux/netlink.h>
 #include <linux/paxos_fs.h>
+#include <linux/slab.h>
 #include <linux/uio.h>
 #include <linux/vmalloc.h>
 
@@ -237,7 +238,7 @@ void paxos_disk_close(struct paxos_file *f)
 		if (touch_last(f))
 			touch_now(f);
 	}
-	vfree(f->buf);
+	kvfree_sensitive(f->buf, PAXOS_BATCH_BYTES);
 	if (f->file)
 		fput(f->file);
 }

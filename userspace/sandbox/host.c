@@ -9,6 +9,7 @@
 #include "group/socket.h"
 #include "group/timer.h"
 #include "group/universal.h"
+#include "group/wipe.h"
 #include "input/journal_work.h"
 #include "input/receive.h"
 #include "output/remote.h"
@@ -148,6 +149,7 @@ RETURN(0, int, paxos_addr_check_public, struct net *net, const struct paxos_addr
 RETURN(false, bool, paxos_universal_exists, void)
 RETURN(0, int, paxos_universal_set, struct paxos_keyring *ring, u8 i, const struct paxos_key *key)
 IGNORE(paxos_universal_free, struct paxos_keyring *ring)
+IGNORE(paxos_wipe_cpus, void)
 RETURN(0, u64, paxos_remote_epoch, struct paxos_net *home)
 IGNORE(paxos_remote_end_epoch, struct paxos_net *home)
 IGNORE(paxos_remote_want_liveness, struct paxos_group *group)
