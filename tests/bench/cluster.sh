@@ -14,6 +14,11 @@ save_maps() {
 	done
 }
 
+# profile/table needs the names of the kernel's functions, while the disks' module is loaded.
+save_symbols() {
+	[[ -z $PROFILE || -s $OUT/kallsyms ]] || cat /proc/kallsyms >"$OUT/kallsyms"
+}
+
 # end_all: kill the background processes of a system
 end_all() {
 	save_maps
@@ -104,6 +109,7 @@ disks_begin() {
 }
 
 disks_end() {
+	save_symbols
 	umount /tmp/disk.* && rmdir /tmp/disk.* && rmmod "$disk_module"
 }
 

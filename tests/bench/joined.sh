@@ -87,6 +87,16 @@ joined-long_run() {
 	joined_run joined-long 4096 32 6000
 }
 
+# Each append also pays for the wake-ups and the heartbeats that a busy group saves.
+joined-paced_run() {
+	RATE=200 joined_run joined-paced 64 1 2000
+}
+
+# These disks take 1 ms for a flush, and enough values are in flight to fill each batch.
+joined-flush_run() {
+	cached joined_run joined-flush 4096 128 6000
+}
+
 # The commands fill the log five times.
 joined-state-4_run() {
 	STATE_MIB=4 joined_run joined-state-4 1024 32 38600

@@ -43,7 +43,7 @@ with_memory() {
 	jq -c ".server_memory = $((bytes / 3))"
 }
 
-# The three kinds of requests. Each takes the leader's node and the number of requests.
+# The kinds of requests. Each takes the leader's node and the number of requests.
 
 kv_put() {
 	kv_load "$1" 1 "$2"
@@ -51,6 +51,10 @@ kv_put() {
 
 kv_puts() {
 	kv_load "$1" 256 "$2"
+}
+
+kv_paced() {
+	RATE=200 kv_put "$@"
 }
 
 kv_range() {
@@ -95,6 +99,10 @@ kv-puts_run() {
 	kv_row kv-puts kv_puts 1 "$(count 40000 1)"
 }
 
+kv-paced_run() {
+	kv_row kv-paced kv_paced 1 "$(count 2000 1)"
+}
+
 kv-range_run() {
 	kv_row kv-range kv_range 1 "$(count 2000 1)"
 }
@@ -105,6 +113,10 @@ kv-put-etcd_run() {
 
 kv-puts-etcd_run() {
 	kv_etcd_row kv-puts-etcd kv_puts "$(count 2048 1)"
+}
+
+kv-paced-etcd_run() {
+	kv_etcd_row kv-paced-etcd kv_paced "$(count 400 1)"
 }
 
 kv-range-etcd_run() {
