@@ -83,6 +83,7 @@ paxos-kernel := \
 	kmod/control/owner.o \
 	kmod/control/peer.o \
 	kmod/control/submit.o \
+	kmod/control/turn.o \
 	kmod/group/addr.o \
 	kmod/group/aead.o \
 	kmod/group/backlog.o \

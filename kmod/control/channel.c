@@ -33,6 +33,7 @@
 #include "output/complete.h"
 #include "run.h"
 #include "submit.h"
+#include "turn.h"
 
 /*
  * Each value in flight and each unread completion may occupy memory. So this constant limits the
@@ -50,15 +51,14 @@
 #define RUNS_AT_ONCE	16
 
 #define WHY_READS_ONLY		"the channel was opened for reading only"
-#define WHY_SUBMITS_ONLY	"the channel was opened without the right to read"
 
-static const char *why_ended(const struct paxos_channel *ch)
+const char *paxos_channel_why_ended(const struct paxos_channel *ch)
 {
 	return READ_ONCE(ch->family->revoked) ? "the permission for the group was taken away" :
 						"the group was deleted";
 }
 
-static struct paxos_group *get_group(struct paxos_channel *ch)
+struct paxos_group *paxos_channel_get_group(struct paxos_channel *ch)
 {
 	struct paxos_group *group;
 
@@ -96,7 +96,7 @@ static struct paxos_group *begin_submit(struct paxos_channel *ch, u32 *n,
 	group = ch->group;
 	if (!group) {
 		spin_unlock_bh(&ch->lock);
-		paxos_extack_text(extack, why_ended(ch));
+		paxos_extack_text(extack, paxos_channel_why_ended(ch));
 		return ERR_PTR(-ENODEV);
 	}
 	*n = ch->pending < PENDING_MAX ? min(submit_room(group, *n), PENDING_MAX - ch->pending) : 0;
@@ -286,9 +286,11 @@ static bool is_finished(struct paxos_channel *ch)
 	return over;
 }
 
-static int channel_enter(struct paxos_channel *ch, const struct paxos_channel_enter *e, u32 *taken,
-			 u32 *n_runs, struct netlink_ext_ack *extack)
+/* Goes on after the values and the runs that @e counts already. */
+int paxos_channel_enter(struct paxos_channel *ch, struct paxos_channel_enter *e,
+			struct netlink_ext_ack *extack)
 {
+	u32 *taken = &e->taken, *n_runs = &e->n_runs;
 	int err, woken = 0;
 
 	if (!(ch->rights & PAXOS_CHANNEL_MAY_SUBMIT))
@@ -306,12 +308,12 @@ static int channel_enter(struct paxos_channel *ch, const struct paxos_channel_en
 	if (woken)
 		return channel_refuse(extack, woken, "interrupted by a signal");
 	if (is_finished(ch))
-		return channel_refuse(extack, -ENODEV, why_ended(ch));
+		return channel_refuse(extack, -ENODEV, paxos_channel_why_ended(ch));
 	return 0;
 }
 
 /* Copies as much of the text as fits. Ignores errors, because the text is optional. */
-static void copy_text(u64 buffer, u32 size, const char *text)
+void paxos_channel_copy_text(u64 buffer, u32 size, const char *text)
 {
 	char __user *to = u64_to_user_ptr(buffer);
 	size_t length = min_t(size_t, strlen(text), size - 1);
@@ -331,9 +333,9 @@ static long ioctl_enter(struct paxos_channel *ch, struct paxos_channel_enter __u
 	extack._msg = NULL;
 	e.taken = 0;
 	e.n_runs = 0;
-	err = channel_enter(ch, &e, &e.taken, &e.n_runs, &extack);
+	err = paxos_channel_enter(ch, &e, &extack);
 	if (extack._msg)
-		copy_text(e.text, e.text_length, extack._msg);
+		paxos_channel_copy_text(e.text, e.text_length, extack._msg);
 	if (copy_to_user(&user->taken, &e.taken, sizeof(e.taken) + sizeof(e.n_runs)))
 		return -EFAULT;
 	return err;
@@ -354,17 +356,17 @@ static_assert(sizeof(struct paxos_channel_info) == 56);
 static_assert(sizeof(struct paxos_channel_open) == 24);
 static_assert(sizeof(struct paxos_channel_holder) == 24);
 
-static int get_call(union paxos_follow_call *call, size_t size, const void __user *user,
-		    const char **why)
+/* Copies an argument of @size bytes, whose head @call has already. */
+int paxos_channel_get_call(void *call, size_t size, const void __user *user, const char **why)
 {
-	const struct paxos_channel_call head = call->head;
+	const struct paxos_channel_call head = *(struct paxos_channel_call *)call;
 	int err;
 
 	*why = "invalid size: expected the size of the call's structure";
 	if (head.size < size || head.size > PAGE_SIZE)
 		return -EINVAL;
 	err = copy_struct_from_user(call, size, user, head.size);
-	call->head = head;
+	*(struct paxos_channel_call *)call = head;
 	*why = err == -E2BIG ? "the call has a field that the module lacks" : "bad address";
 	return err;
 }
@@ -380,17 +382,17 @@ static long ioctl_follow(struct paxos_channel *ch, void __user *user, size_t siz
 
 	if (copy_from_user(&call.head, user, sizeof(call.head)))
 		return -EFAULT;
-	err = get_call(&call, size, user, &why);
+	err = paxos_channel_get_call(&call, size, user, &why);
 	if (err)
 		goto refuse;
 	err = -EPERM;
-	why = WHY_SUBMITS_ONLY;
+	why = PAXOS_WHY_SUBMITS_ONLY;
 	if (needs & ~ch->rights)
 		goto refuse;
-	group = get_group(ch);
+	group = paxos_channel_get_group(ch);
 	if (!group) {
 		err = -ENODEV;
-		why = why_ended(ch);
+		why = paxos_channel_why_ended(ch);
 		goto refuse;
 	}
 	err = run(ch, group, &call, &why);
@@ -400,7 +402,7 @@ static long ioctl_follow(struct paxos_channel *ch, void __user *user, size_t siz
 	if (!err)
 		return 0;
 refuse:
-	copy_text(call.head.text, call.head.text_length, why);
+	paxos_channel_copy_text(call.head.text, call.head.text_length, why);
 	return err;
 }
 
@@ -443,11 +445,11 @@ static struct file *open_counted(struct paxos_group *group, const struct paxos_c
 /* Installs the descriptor only after the process has its number, because that cannot be undone. */
 static int open_further(struct paxos_channel *ch, u32 rights, s32 __user *to, const char **why)
 {
-	struct paxos_group *group = get_group(ch);
+	struct paxos_group *group = paxos_channel_get_group(ch);
 	struct file *file;
 	int fd, err;
 
-	*why = why_ended(ch);
+	*why = paxos_channel_why_ended(ch);
 	if (!group)
 		return -ENODEV;
 	file = open_counted(group, ch, rights | (ch->rights & PAXOS_CHANNEL_MASKED), why);
@@ -473,7 +475,7 @@ static int check_rights(const struct paxos_channel *ch, u32 rights, const char *
 	*why = "invalid rights: expected submit, read or both";
 	if (!rights || rights & ~(PAXOS_CHANNEL_MAY_SUBMIT | PAXOS_CHANNEL_MAY_READ))
 		return -EINVAL;
-	*why = ch->rights & PAXOS_CHANNEL_MAY_READ ? WHY_READS_ONLY : WHY_SUBMITS_ONLY;
+	*why = ch->rights & PAXOS_CHANNEL_MAY_READ ? WHY_READS_ONLY : PAXOS_WHY_SUBMITS_ONLY;
 	return rights & ~ch->rights ? -EPERM : 0;
 }
 
@@ -485,11 +487,11 @@ static long ioctl_open(struct paxos_channel *ch, struct paxos_channel_open __use
 
 	if (copy_from_user(&call.head, user, sizeof(call.head)))
 		return -EFAULT;
-	err = get_call(&call, sizeof(*user), user, &why) ? :
+	err = paxos_channel_get_call(&call, sizeof(*user), user, &why) ? :
 	      check_rights(ch, call.open.rights & ~PAXOS_CHANNEL_MASKED, &why) ? :
 	      open_further(ch, call.open.rights, &user->fd, &why);
 	if (err)
-		copy_text(call.head.text, call.head.text_length, why);
+		paxos_channel_copy_text(call.head.text, call.head.text_length, why);
 	return err;
 }
 
@@ -520,8 +522,8 @@ static long ioctl_holder(struct file *file, unsigned int command, void __user *u
 				    command == PAXOS_CHANNEL_LEND ? call_lend : call_revoke);
 	if (copy_from_user(&head, user, sizeof(head)))
 		return -EFAULT;
-	copy_text(head.text, head.text_length,
-		  "the call needs CAP_NET_ADMIN, and a channel that netlink has opened");
+	paxos_channel_copy_text(head.text, head.text_length,
+				"the call needs CAP_NET_ADMIN, and a channel that netlink has opened");
 	return -EPERM;
 }
 
@@ -533,6 +535,8 @@ static long channel_ioctl(struct file *file, unsigned int command, unsigned long
 	switch (command) {
 	case PAXOS_CHANNEL_ENTER:
 		return ioctl_enter(ch, user);
+	case PAXOS_CHANNEL_TURN:
+		return paxos_turn(ch, user);
 	case PAXOS_CHANNEL_STATUS:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_status),
 				    PAXOS_CHANNEL_MAY_READ, paxos_follow_status);
@@ -654,6 +658,12 @@ static const struct file_operations operations = {
 	.llseek		= noop_llseek,
 };
 
+/* Returns NULL if @file is no channel. */
+struct paxos_channel *paxos_channel_of(const struct file *file)
+{
+	return file->f_op == &operations ? file->private_data : NULL;
+}
+
 static bool is_dead(struct paxos_group *group)
 {
 	bool dead;
@@ -721,7 +731,7 @@ static struct file *channel_open(struct paxos_group *group, u32 rights, struct p
 		channel_free(ch);
 		return file;
 	}
-	*why = why_ended(ch);
+	*why = paxos_channel_why_ended(ch);
 	fput(file);
 	return ERR_PTR(-ENODEV);
 }

@@ -53,10 +53,26 @@ static void fill_status(const struct paxos_group *group, struct paxos_channel_st
 	s->log_size = group->log_size;
 }
 
-int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
-			union paxos_follow_call *call, const char **why)
+static_assert(PAXOS_CHANNEL_RECOVERIES == PAXOS_WIRE_JUMPS);
+
+static void fill_roster(const struct paxos_core *core, struct paxos_channel_roster *r)
 {
-	struct paxos_channel_status *s = &call->status;
+	int i;
+
+	r->node = core->config.node;
+	r->leader = paxos_ballot_node(core->leader.ballot);
+	r->ballot = core->leader.ballot;
+	r->members = core->members | paxos_core_self(core);
+	r->voters = paxos_core_has_identity(core) ? core->membership.options.voters : 0;
+	for (i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
+		r->recovery[i] = i < core->descent.jumps ? core->descent.jump[i].next : 0;
+}
+
+/* @roster may be NULL. */
+int paxos_follow_state(struct paxos_channel *ch, struct paxos_group *group,
+		       struct paxos_channel_status *s, struct paxos_channel_roster *roster,
+		       const char **why)
+{
 	bool dead;
 
 	if (s->flags & ~(PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH))
@@ -75,23 +91,16 @@ int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
 	dead = group->dead;
 	if (!dead)
 		fill_status(group, s);
+	if (!dead && roster)
+		fill_roster(&group->core, roster);
 	spin_unlock_bh(&group->lock);
 	return dead ? follow_refuse(why, -ENODEV, "the group was deleted") : 0;
 }
 
-static_assert(PAXOS_CHANNEL_RECOVERIES == PAXOS_WIRE_JUMPS);
-
-static void fill_roster(const struct paxos_core *core, struct paxos_channel_roster *r)
+int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
+			union paxos_follow_call *call, const char **why)
 {
-	int i;
-
-	r->node = core->config.node;
-	r->leader = paxos_ballot_node(core->leader.ballot);
-	r->ballot = core->leader.ballot;
-	r->members = core->members | paxos_core_self(core);
-	r->voters = paxos_core_has_identity(core) ? core->membership.options.voters : 0;
-	for (i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
-		r->recovery[i] = i < core->descent.jumps ? core->descent.jump[i].next : 0;
+	return paxos_follow_state(ch, group, &call->status, NULL, why);
 }
 
 int paxos_follow_roster(struct paxos_channel *ch, struct paxos_group *group,
@@ -355,8 +364,8 @@ static int read_entries(struct paxos_group *group, struct paxos_channel_read *r,
 	return follow_refuse(why, -EMSGSIZE, "the first entry does not fit: raise length");
 }
 
-static int follow_read(struct paxos_channel *ch, struct paxos_group *group,
-		       struct paxos_channel_read *r, bool skims, const char **why)
+int paxos_follow_entries(struct paxos_channel *ch, struct paxos_group *group,
+			 struct paxos_channel_read *r, bool skims, const char **why)
 {
 	int err;
 
@@ -373,13 +382,13 @@ static int follow_read(struct paxos_channel *ch, struct paxos_group *group,
 int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
 		      union paxos_follow_call *call, const char **why)
 {
-	return follow_read(ch, group, &call->read, false, why);
+	return paxos_follow_entries(ch, group, &call->read, false, why);
 }
 
 int paxos_follow_skim(struct paxos_channel *ch, struct paxos_group *group,
 		      union paxos_follow_call *call, const char **why)
 {
-	return follow_read(ch, group, &call->read, true, why);
+	return paxos_follow_entries(ch, group, &call->read, true, why);
 }
 
 static bool has_all_barriers(struct paxos_group *group, u64 owner)

@@ -22,7 +22,7 @@
 
 /* Rights. A call that needs a right which the channel lacks fails with EPERM. */
 #define PAXOS_CHANNEL_MAY_SUBMIT	1	/* PAXOS_CHANNEL_ENTER */
-#define PAXOS_CHANNEL_MAY_READ		2	/* STATUS, READ, SKIM, BARRIER, ROSTER, JOURNAL */
+#define PAXOS_CHANNEL_MAY_READ		2	/* the calls that read, BARRIER and TURN */
 
 /*
  * The running hash lets a program compute the group's identity. With this bit among its rights, a
@@ -136,7 +136,8 @@ struct paxos_channel_enter {
  * @text_length: size of @text in bytes
  * @text: buffer for the zero-terminated reason of a failure, or NULL
  *
- * These calls never wait. After the group was deleted, they fail with ENODEV.
+ * Except for PAXOS_CHANNEL_TURN, these calls never wait, and they fail with ENODEV after the group
+ * was deleted.
  */
 struct paxos_channel_call {
 	__u32 size;
@@ -316,6 +317,51 @@ struct paxos_channel_barrier {
 	__u64 number;
 };
 
+/* The parts of a turn, in the order in which they run. The wait comes after the barrier. */
+#define PAXOS_TURN_ENTER	1	/* submit values, and read completions */
+#define PAXOS_TURN_BARRIER	2	/* begin a barrier */
+#define PAXOS_TURN_STATUS	4	/* get the status and the roster */
+#define PAXOS_TURN_READ		8	/* read entries; needs PAXOS_TURN_STATUS */
+
+/**
+ * struct paxos_channel_turn - submit, wait and read in one call
+ * @call: see &struct paxos_channel_call; the kernel ignores the heads and texts of the parts
+ * @parts: PAXOS_TURN_*
+ * @writer: for PAXOS_TURN_ENTER, the descriptor of the channel that submits; it may be this one
+ * @timeout: longest time to wait in ns, 0 = do not wait, 2^63 or more = no limit
+ * @enter: as for PAXOS_CHANNEL_ENTER on @writer, but min_done must be 0
+ * @status: as for PAXOS_CHANNEL_STATUS; it is later than the completions in @enter
+ * @roster: as for PAXOS_CHANNEL_ROSTER, from the same moment as @status
+ * @read: as for PAXOS_CHANNEL_READ; if it begins above the prefix of @status, the kernel only sets
+ *	its counts to 0
+ * @barrier: set to the number of the barrier that has begun, or to 0
+ * @failed: set to the parts that have failed
+ * @error: set to the positive errno of the first of them, or to 0; @call gets its text
+ *
+ * The turn waits until this channel has news, @writer has completions, or one of them has ended. It
+ * does not wait if a part has failed, or if a value was not taken.
+ *
+ * The call succeeds even if parts fail, as they do after the group was deleted. A call that fails
+ * has had no effect, unless another thread has made this structure unwritable meanwhile. EBADF
+ * means that @writer is no channel. Release 0.4 fails with ENOTTY.
+ *
+ * A signal ends the wait. Unless the turn has taken a value or begun a barrier, the kernel then
+ * sets @timeout to 0. The call fails with EINTR if a handler has run, and is otherwise repeated.
+ */
+struct paxos_channel_turn {
+	struct paxos_channel_call call;
+	__u32 parts;
+	__s32 writer;
+	__u64 timeout;
+	struct paxos_channel_enter enter;
+	struct paxos_channel_status status;
+	struct paxos_channel_roster roster;
+	struct paxos_channel_read read;
+	__u64 barrier;
+	__u32 failed;
+	__u32 error;
+};
+
 /**
  * struct paxos_channel_info - get what never changes in a channel
  * @call: see &struct paxos_channel_call; the kernel sets all later fields
@@ -380,5 +426,6 @@ struct paxos_channel_holder {
 #define PAXOS_CHANNEL_SKIM	_IO(0xbe, 9)
 #define PAXOS_CHANNEL_ROSTER	_IO(0xbe, 10)
 #define PAXOS_CHANNEL_JOURNAL	_IO(0xbe, 11)
+#define PAXOS_CHANNEL_TURN	_IO(0xbe, 12)
 
 #endif /* _UAPI_LINUX_PAXOS_CHANNEL_H */

@@ -3,6 +3,7 @@
 #include <linux/paxos_channel.h>
 #include <unistd.h>
 
+#include "control/turn.h"
 #include "sandbox.h"
 
 /**
@@ -82,6 +83,12 @@ void put_unused_fd(int fd)
 {
 	close(fd);
 	close(channel_take_offer());
+}
+
+/* A turn waits, and names a descriptor of the program. The library uses the single calls. */
+long paxos_turn(struct paxos_channel *ch, struct paxos_channel_turn *user)
+{
+	return -ENOTTY;
 }
 
 static int channel_ioctl(struct channel *ch)

@@ -8,6 +8,7 @@
 #include <linux/userfaultfd.h>
 #include <poll.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -339,6 +340,161 @@ static void gone(void)
 	expect(open_from(paxosnl_channel_fd(reader), PAXOS_CHANNEL_MAY_READ) == -ENODEV);
 }
 
+static struct paxos_channel_run turn_run;
+
+/* A turn that submits @n values, at most one, waits for a result, and reads the new entries. */
+static struct paxos_channel_turn make_turn(uint32_t n)
+{
+	static struct paxos_channel_value value = { .length = 4 };
+	static uint64_t sequence;
+
+	value.addr = (uintptr_t)"turn";
+	return (struct paxos_channel_turn){
+		.call = { sizeof(struct paxos_channel_turn), sizeof(reason), (uintptr_t)reason },
+		.parts = PAXOS_TURN_ENTER | PAXOS_TURN_STATUS | PAXOS_TURN_READ,
+		.writer = paxosnl_channel_fd(writer), .timeout = UINT64_MAX,
+		.enter = {
+			.client = getpid(), .sequence = ++sequence, .kind = PAXOS_KIND_VALUE,
+			.values = (uintptr_t)&value, .n_values = n,
+			.runs = (uintptr_t)&turn_run, .max_runs = 1,
+		},
+		.status.flags = PAXOS_CHANNEL_CLEAR, .read = make_read(status(0).prefix + 1, 10),
+	};
+}
+
+static int turn_on(int fd, struct paxos_channel_turn *t)
+{
+	*reason = '\0';
+	return ioctl(fd, PAXOS_CHANNEL_TURN, t) ? errno : 0;
+}
+
+/* Needs a leader. */
+static void turn(void)
+{
+	const struct paxos_channel_entry *entry = (void *)buffer;
+	const int fd = paxosnl_channel_fd(reader);
+	const uint64_t next = decide(1) + 1;
+	struct paxos_channel_turn t = make_turn(1);
+	uint64_t hash;
+
+	expect(!turn_on(fd, &t) && !t.failed && !t.error && !t.barrier);
+	expect(t.enter.taken == 1 && t.enter.n_runs == 1 && turn_run.instance == next);
+	expect(t.status.prefix == next && t.roster.leader == 1 && t.roster.node == t.status.node);
+	expect(compare(&t.read, false) == next + 1);
+	hash = entry->hash;
+
+	t.parts = PAXOS_TURN_BARRIER | PAXOS_TURN_STATUS | PAXOS_TURN_READ;
+	expect(!turn_on(open_from(fd, PAXOS_CHANNEL_MAY_READ | PAXOS_CHANNEL_MASKED), &t));
+	expect(t.barrier == 1 && t.status.barrier == 1 && t.status.barrier_instance == next);
+	expect(!t.enter.taken && t.read.n_entries == 1 && entry->hash != hash);
+}
+
+#define TURN_REFUSED(fd, code, text, change) do {				\
+	struct paxos_channel_turn t = make_turn(1);				\
+										\
+	change;									\
+	expect(turn_on(fd, &t) == (code) && strstr(reason, text));		\
+} while (0)
+
+static void part_fails(struct paxos_channel_turn *t, uint32_t parts, uint32_t error, char *text)
+{
+	expect(!turn_on(paxosnl_channel_fd(reader), t));
+	expect(t->failed == parts && t->error == error && strstr(reason, text));
+}
+
+/* The argument lies on two pages, of which this one is not writable. */
+static void turn_unwritable(size_t page)
+{
+	const size_t size = getpagesize();
+	char *pages = mmap(NULL, 2 * size, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	struct paxos_channel_turn *t = (void *)(pages + size - 200);
+
+	*t = make_turn(1);
+	expect(!mprotect(pages + page * size, size, PROT_READ));
+	expect(turn_on(paxosnl_channel_fd(reader), t) == EFAULT);
+}
+
+/* Needs a leader. */
+static void turn_refusals(void)
+{
+	const int fd = paxosnl_channel_fd(reader);
+	const uint64_t before = decide(1);
+	struct paxos_channel_turn t;
+
+	TURN_REFUSED(paxosnl_channel_fd(writer), EPERM, "right to read", t.timeout = 0);
+	TURN_REFUSED(fd, EINVAL, "size", t.call.size--);
+	TURN_REFUSED(fd, EINVAL, "parts", t.parts |= 16);
+	TURN_REFUSED(fd, EINVAL, "parts", t.parts &= ~PAXOS_TURN_STATUS);
+	TURN_REFUSED(fd, EINVAL, "min_done", t.enter.min_done = 1);
+	TURN_REFUSED(fd, EBADF, "writer", t.writer = -1);
+	TURN_REFUSED(fd, EBADF, "writer", t.writer = STDOUT_FILENO);
+	expect(turn_on(fd, NULL) == EFAULT);
+	turn_unwritable(0);
+	turn_unwritable(1);
+	t = make_turn(1);
+	t.writer = fd;
+	part_fails(&t, PAXOS_TURN_ENTER, EPERM, "reading only");
+	t = make_turn(1);
+	t.enter.kind = PAXOS_KIND_MEMBERSHIP;
+	part_fails(&t, PAXOS_TURN_ENTER, EINVAL, "kind");
+	expect(decide(1) == before + 1);
+
+	/* The result outlasts a bad address, and arrives although a later part fails. */
+	t = make_turn(1);
+	t.enter.runs = 0;
+	part_fails(&t, PAXOS_TURN_ENTER, EFAULT, "runs");
+	expect(t.enter.taken == 1 && !t.enter.n_runs && t.read.n_entries == 1);
+	t = make_turn(0);
+	t.read.from = before;
+	t.read.entries = 0;
+	part_fails(&t, PAXOS_TURN_READ, EFAULT, "entries");
+	expect(t.enter.n_runs == 1 && turn_run.instance == before + 2);
+	t = make_turn(1);
+	t.status.flags = 4;
+	part_fails(&t, PAXOS_TURN_STATUS | PAXOS_TURN_READ, EINVAL, "flags");
+	expect(t.enter.n_runs == 1 && turn_run.instance == before + 3);
+}
+
+static void ignore(int number)
+{
+	(void)number;
+}
+
+/* Needs a group without a leader. */
+static void turn_waits(void)
+{
+	const int fd = paxosnl_channel_fd(reader);
+	struct paxos_channel_turn t = make_turn(0);
+
+	t.timeout = 1000000;
+	expect(!turn_on(fd, &t) && !t.failed && !t.read.n_entries);
+	signal(SIGALRM, ignore);
+	ualarm(100000, 100000);
+	t = make_turn(0);
+	expect(turn_on(fd, &t) == EINTR && !t.timeout);
+	t = make_turn(1);
+	expect(!turn_on(fd, &t) && !t.failed && t.enter.taken == 1 && !t.enter.n_runs);
+	t.parts = PAXOS_TURN_BARRIER;
+	expect(!turn_on(fd, &t) && t.barrier == 1);
+	ualarm(0, 0);
+	fill_barriers(reader);
+	part_fails(&t, PAXOS_TURN_BARRIER, EAGAIN, "too many");
+	expect(!t.barrier);
+}
+
+/* Needs a group without a leader, which is then deleted. */
+static void turn_gone(void)
+{
+	struct paxos_channel_turn t = make_turn(0);
+
+	t.parts = PAXOS_TURN_STATUS;
+	puts("waits");
+	fflush(stdout);
+	part_fails(&t, PAXOS_TURN_STATUS, ENODEV, "deleted");
+	t.parts |= PAXOS_TURN_BARRIER | PAXOS_TURN_READ;
+	part_fails(&t, t.parts, ENODEV, "deleted");
+}
+
 int main(int argc, char **argv)
 {
 	static const struct {
@@ -354,6 +510,10 @@ int main(int argc, char **argv)
 		{ "refusals", refusals },
 		{ "share", share },
 		{ "stalled", stalled },
+		{ "turn", turn },
+		{ "turn-gone", turn_gone },
+		{ "turn-refusals", turn_refusals },
+		{ "turn-waits", turn_waits },
 	};
 	size_t i;
 
