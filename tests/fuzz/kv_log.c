@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* See kv_log.h. Each value is decided the next time that the handle runs. */
-#include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -31,7 +30,7 @@ static struct paxosnl_log {
 	enum paxosnl_status failure;
 	uint64_t instance, recovery, passed;
 	void *request;
-	int fd;
+	bool due;
 } the;
 
 static void items_free(struct items *list)
@@ -49,7 +48,6 @@ void log_reset(void)
 {
 	items_free(&the.waiting);
 	items_free(&the.decided);
-	the.fd = the.fd ? : eventfd(0, EFD_NONBLOCK);
 	the.failure = PAXOSNL_OK;
 	the.instance = 0;
 	the.recovery = 0;
@@ -66,7 +64,7 @@ static struct item *item_add(const void *value, size_t length, paxosnl_done_cb d
 	i->value.client = CLIENT;
 	i->value.bytes = (struct bytes){ memcpy(i->bytes, value, length), length };
 	STAILQ_INSERT_TAIL(&the.waiting, i, link);
-	eventfd_write(the.fd, 1);
+	the.due = true;
 	return i;
 }
 
@@ -83,7 +81,7 @@ void log_fail_next(enum paxosnl_status status)
 void log_recover(void)
 {
 	the.recovery = the.instance + 1000;
-	eventfd_write(the.fd, 1);
+	the.due = true;
 }
 
 void log_reload(void)
@@ -122,9 +120,8 @@ enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeou
 {
 	const struct paxosnl_receipt receipt = { .status = log->failure, .why = "failed" };
 	struct item *i;
-	eventfd_t count;
 
-	eventfd_read(log->fd, &count);
+	log->due = false;
 	while ((i = STAILQ_FIRST(&log->waiting))) {
 		const bool decided = !i->is_barrier && !receipt.status;
 
@@ -271,9 +268,14 @@ uint64_t paxosnl_log_hash(const struct paxosnl_log *log)
 	return log->instance;
 }
 
-int paxosnl_log_fd(struct paxosnl_log *log)
+enum paxosnl_status paxosnl_log_set_epoll(struct paxosnl_log *log, int epoll, void *data)
 {
-	return log->fd;
+	return PAXOSNL_OK;
+}
+
+int paxosnl_log_wait_time(const struct paxosnl_log *log)
+{
+	return log->due ? 0 : 1000;
 }
 
 const char *paxosnl_log_stalled(const struct paxosnl_log *log)

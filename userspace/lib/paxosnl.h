@@ -205,6 +205,31 @@ enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeou
  */
 int paxosnl_log_fd(struct paxosnl_log *log);
 
+/**
+ * paxosnl_log_set_epoll - let the handle keep its descriptors in the program's epoll set
+ * @log: the handle
+ * @epoll: the set
+ * @data: the events of these descriptors have this pointer as their data
+ *
+ * This costs less than paxosnl_log_fd(), because the handle needs no set and no timer of its own.
+ * Wait for at most paxosnl_log_wait_time(). Call paxosnl_log_run() with a timeout of 0 after such
+ * an event, and whenever that time is 0. paxosnl_log_close() removes the descriptors.
+ *
+ * Return: PAXOSNL_OK, or PAXOSNL_FAILED with errno set. A handle has only one set: this function
+ * and paxosnl_log_fd() fail with EEXIST after each other.
+ */
+enum paxosnl_status paxosnl_log_set_epoll(struct paxosnl_log *log, int epoll, void *data);
+
+/**
+ * paxosnl_log_wait_time - tell how long the program may wait for the handle's descriptors
+ * @log: the handle
+ *
+ * Each call on the handle or its locks may shorten the time, so ask before each wait.
+ *
+ * Return: the time in ms, 0 = paxosnl_log_run() is due, INT_MAX = no timer is near.
+ */
+int paxosnl_log_wait_time(const struct paxosnl_log *log);
+
 /*
  * Appending values
  *

@@ -228,6 +228,7 @@ static int channel_call(struct channel *ch, unsigned long request, void *arg)
 		return 0;
 	case PAXOS_CHANNEL_LEND:
 	case PAXOS_CHANNEL_REVOKE:
+	case PAXOS_CHANNEL_TURN:
 		/* A module of 0.2. */
 		return -ENOTTY;
 	default:

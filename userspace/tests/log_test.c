@@ -86,6 +86,9 @@ static uint8_t identity, policy;
 static bool repeats, swaps, overruns;
 /* The module has channels that read. Each test runs with them and without. */
 static bool reads;
+/* It also has turns, and a third run uses them. @named is the channel that a turn submits to. */
+static bool has_turns;
+static struct paxosnl_channel *named;
 
 uint64_t __wrap_nl_uptime(void)
 {
@@ -325,6 +328,23 @@ static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r
 	return 0;
 }
 
+static int channel_turn(struct paxosnl_channel *ch, struct paxos_channel_turn *t)
+{
+	const uint32_t flags = t->status.flags;
+
+	if (t->parts & PAXOS_TURN_ENTER && paxosnl_channel_enter(named, &t->enter))
+		t->failed |= PAXOS_TURN_ENTER;
+	if (t->parts & PAXOS_TURN_BARRIER)
+		t->barrier = ++ch->barriers;
+	channel_status(ch, &t->status);
+	t->status.flags = flags;
+	ms += t->timeout && !t->failed && !t->enter.n_runs &&
+	      !(t->status.state & PAXOS_CHANNEL_NEWS);
+	if (t->parts & PAXOS_TURN_READ && channel_read(ch, &t->read))
+		t->failed |= PAXOS_TURN_READ;
+	return 0;
+}
+
 int __wrap_paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request, void *call)
 {
 	struct paxos_channel_barrier *b = call;
@@ -333,7 +353,9 @@ int __wrap_paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request
 		return -ENODEV;
 	if (!ch->node->cut && !ch->node->deaf)
 		ch->node->prefix = decided;
-	/* This kernel is release 0.2. */
+	if (request == PAXOS_CHANNEL_TURN && has_turns)
+		return channel_turn(ch, call);
+	/* Otherwise this kernel is release 0.2. */
 	if (request >= PAXOS_CHANNEL_SKIM)
 		return -ENOTTY;
 	if (request == PAXOS_CHANNEL_READ)
@@ -354,6 +376,7 @@ void __wrap_paxosnl_channel_close(struct paxosnl_channel *ch)
 
 int __wrap_paxosnl_channel_fd(struct paxosnl_channel *ch)
 {
+	named = ch;
 	return -1;
 }
 
@@ -2068,6 +2091,9 @@ int main(void)
 	run(barrier_whose_event_is_lost_is_repeated);
 	puts("# with channels that read");
 	reads = true;
+	run_all();
+	puts("# with turns");
+	has_turns = true;
 	run_all();
 	end();
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();

@@ -4,7 +4,7 @@
 
 #include "loop.h"
 
-static int loop_fd(void)
+int loop_fd(void)
 {
 	static int fd = -1;
 

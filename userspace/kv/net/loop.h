@@ -13,6 +13,8 @@ struct source {
 	void (*ready)(struct source *source, uint32_t events);
 };
 
+/* The epoll set. The data of each event is a struct source. */
+int loop_fd(void);
 void loop_watch(struct source *s, uint32_t events);
 /* Waits for at most @timeout ms, and calls the sources that are ready. */
 void loop_turn(int timeout);

@@ -2,6 +2,7 @@
 /* The handle of the group: opening it, the functions of the application, and when to commit. */
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 
 #include "server.h"
 
@@ -181,14 +182,13 @@ static enum paxosnl_status attach(void)
 		 paxosnl_log_recovery(server.log, &recovery);
 	if (status)
 		return status;
-	source = (struct source){ .fd = paxosnl_log_fd(server.log), .ready = source_ready };
-	return source.fd < 0 ? PAXOSNL_FAILED : PAXOSNL_OK;
+	source.ready = source_ready;
+	return paxosnl_log_set_epoll(server.log, loop_fd(), &source);
 }
 
 static void detach(void)
 {
 	commit_end();
-	loop_watch(&source, 0);
 	paxosnl_log_close(server.log);
 	server.log = NULL;
 	server.info.leader = 0;
@@ -223,7 +223,6 @@ static void group_open(void)
 		note_failure(status, errno);
 		return detach();
 	}
-	loop_watch(&source, EPOLLIN);
 	reads_want_barrier();
 }
 
@@ -330,6 +329,11 @@ static void decide_serving(void)
 	expiry_restart();
 }
 
+int group_wait_time(void)
+{
+	return server.log && !server.loading ? paxosnl_log_wait_time(server.log) : INT_MAX;
+}
+
 void group_step(void)
 {
 	enum paxosnl_status status;
@@ -345,7 +349,7 @@ void group_step(void)
 		readable |= reads_begin_barrier();
 		readable |= server.caught_up && !server.paused && commands_submit();
 	}
-	if (!readable)
+	if (!readable && group_wait_time())
 		return;
 	readable = false;
 	status = paxosnl_log_run(server.log, 0);

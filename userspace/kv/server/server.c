@@ -85,8 +85,10 @@ static bool can_serve(void)
 void server_turn(int timeout)
 {
 	const uint64_t until_tick = next_tick - MIN(server.now, next_tick);
+	const int until_step = group_wait_time();
 
-	loop_turn(has_backlog ? 0 : MIN(timeout, (int)((until_tick + 999) / 1000)));
+	timeout = MIN(timeout, (int)((until_tick + 999) / 1000));
+	loop_turn(has_backlog ? 0 : MIN(timeout, until_step));
 	server.now = clock_now();
 	if (server.now >= next_tick)
 		tick();

@@ -71,6 +71,7 @@ void server_drain(void);
 void server_stop(void);
 
 /* group.c */
+int group_wait_time(void);
 void group_step(void);
 void group_tick(void);
 void group_close(void);

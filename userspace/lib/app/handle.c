@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /*
- * The handle for applications. log_step() does all the work and never waits. Each blocking function
- * calls log_step() in a loop. So the handle keeps renewing locks and applying values, no matter
- * what the program is waiting for.
+ * The handle for applications. A turn waits for work, and then does all of it in one step. Each
+ * blocking function makes turns in a loop. So the handle keeps renewing locks and applying values,
+ * no matter what the program is waiting for.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -25,6 +27,7 @@
 #define LOG_TIMEOUT	10000	/* ms */
 #define BARRIER_PAUSE	2000	/* microseconds until the next attempt if the kernel has no room */
 #define STUCK_PAUSE	100000	/* microseconds until a stuck reader asks the service again */
+#define WAIT_MAX	1000000	/* microseconds that one turn waits */
 
 /**
  * struct log_barrier - a call of paxosnl_log_barrier()
@@ -168,6 +171,8 @@ void log_arm(struct paxosnl_log *log)
 	if (wake == log->armed || (wake > log->armed && log->armed && log->armed > nl_now()))
 		return;
 	log->armed = wake;
+	if (log->timer < 0)
+		return;
 	/* Add 1 ns, because a time of 0 would stop the timer. */
 	if (wake != UINT64_MAX)
 		at.it_value = (struct timespec){ (time_t)(wake / 1000000),
@@ -399,8 +404,9 @@ static void log_repeat_barriers(struct paxosnl_log *log)
 
 static int log_watch_fd(struct paxosnl_log *log, int fd)
 {
-	return log->epoll >= 0 && fd >= 0 &&
-	       epoll_ctl(log->epoll, EPOLL_CTL_ADD, fd, &(struct epoll_event){ EPOLLIN });
+	struct epoll_event event = { EPOLLIN, { log->epoll_data } };
+
+	return log->epoll >= 0 && fd >= 0 && epoll_ctl(log->epoll, EPOLL_CTL_ADD, fd, &event);
 }
 
 /* Get the descriptor that is readable when the group has changed, -1 = none. */
@@ -497,14 +503,16 @@ static void log_share_barrier(struct paxosnl_log *log)
 	}
 }
 
-/* The barriers begin first, because some are reached at once. */
-static void log_read_news(struct paxosnl_log *log, struct paxos_channel_status *s)
+static uint32_t log_status_flags(const struct paxosnl_log *log)
+{
+	return PAXOS_CHANNEL_CLEAR | (log->follows ? PAXOS_CHANNEL_WATCH : 0);
+}
+
+static void log_note_news(struct paxosnl_log *log, const struct paxos_channel_status *s)
 {
 	struct log_barrier *b;
 
-	log_share_barrier(log);
-	if (watch_status(log->nl, PAXOS_CHANNEL_CLEAR | (log->follows ? PAXOS_CHANNEL_WATCH : 0),
-			 s) || !(s->state & PAXOS_CHANNEL_NEWS))
+	if (!(s->state & PAXOS_CHANNEL_NEWS))
 		return;
 	watch_offer(log->nl, s);
 	log->look_at = 0;
@@ -516,40 +524,44 @@ static void log_read_news(struct paxosnl_log *log, struct paxos_channel_status *
 	}
 }
 
+/* The barriers begin first, because some are reached at once. */
+static void log_read_news(struct paxosnl_log *log, struct paxos_channel_status *s)
+{
+	watch_offer(log->nl, NULL);
+	log_share_barrier(log);
+	if (!watch_status(log->nl, log_status_flags(log), s))
+		log_note_news(log, s);
+}
+
+static bool writer_has_work(const struct writer *w)
+{
+	return w->count || w->due;
+}
+
 /* A writer without values needs a step only if its channel has a late result or has ended. */
 static void log_step_writer(struct paxosnl_log *log, struct writer *w, bool readable)
 {
-	if (w->count || w->due || readable || !log->nl->watch)
+	if (writer_has_work(w) || readable || !log->nl->watch)
 		writer_step(w);
 }
 
-enum { FD_SOCKET, FD_NEWS, FD_VALUES, FD_REQUESTS, FDS };
-
-/* @fds: revents is set for the descriptors that may be readable. */
-static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
+static void log_read_socket(struct paxosnl_log *log, bool readable)
 {
-	struct paxos_channel_status status;
+	if ((readable || log->nl->events || log->nl->overrun) &&
+	    paxosnl_event_read(log->nl, 0, log_event_cb, log) == -ENOBUFS)
+		log_repeat_barriers(log);
+}
 
+static void log_begin_step(struct paxosnl_log *log)
+{
 	log->busy = true;
 	if (log->reader)
 		log->reader->roster_at = 0;
-	if (watch_has_ended(log->nl))
-		log_end_watch(log);
-	if (!log->nl->watch && !log_awaits_event(log))
-		log_begin_watch(log);
-	/*
-	 * Read the events or the news first, and read the log afterwards. If an entry is decided
-	 * after the log was read, the descriptor is then readable and wakes the program.
-	 */
-	if (log->events && paxosnl_event_read(log->events, 0, log_event_cb, log))
-		log->look_at = 0;
-	if ((fds[FD_SOCKET].revents || !log->nl->watch || log->nl->events ||
-	     log->nl->overrun) && paxosnl_event_read(log->nl, 0, log_event_cb, log) == -ENOBUFS)
-		log_repeat_barriers(log);
-	log_step_writer(log, &log->requests, fds[FD_REQUESTS].revents);
-	log_step_writer(log, &log->values, fds[FD_VALUES].revents);
-	if (log->nl->watch)
-		log_read_news(log, &status);
+}
+
+/* Do the work that follows from the results and the news. */
+static void log_end_step(struct paxosnl_log *log)
+{
 	if (nl_now() >= log->look_at) {
 		log->look_at = log->follows ? nl_now() + 1000 * READER_LOOK : UINT64_MAX;
 		if (log->reader && log_step_application(log))
@@ -572,11 +584,34 @@ static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
 	log_arm(log);
 }
 
-/*
- * Wait for work, but at most until @until. Then do one step. Returns EINTR if a signal came,
- * otherwise 0.
- */
-int log_turn(struct paxosnl_log *log, uint64_t until)
+enum { FD_SOCKET, FD_NEWS, FD_VALUES, FD_REQUESTS, FDS };
+
+/* @fds: revents is set for the descriptors that may be readable. */
+static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
+{
+	struct paxos_channel_status status;
+
+	log_begin_step(log);
+	if (watch_has_ended(log->nl))
+		log_end_watch(log);
+	if (!log->nl->watch && !log_awaits_event(log))
+		log_begin_watch(log);
+	/*
+	 * Read the events or the news first, and read the log afterwards. If an entry is decided
+	 * after the log was read, the descriptor is then readable and wakes the program.
+	 */
+	if (log->events && paxosnl_event_read(log->events, 0, log_event_cb, log))
+		log->look_at = 0;
+	log_read_socket(log, fds[FD_SOCKET].revents || !log->nl->watch);
+	log_step_writer(log, &log->requests, fds[FD_REQUESTS].revents);
+	log_step_writer(log, &log->values, fds[FD_VALUES].revents);
+	if (log->nl->watch)
+		log_read_news(log, &status);
+	log_end_step(log);
+}
+
+/* A turn of single calls, which works in each state and with each module. */
+static int log_turn_singly(struct paxosnl_log *log, uint64_t until)
 {
 	struct pollfd fds[FDS] = {
 		[FD_SOCKET] = { paxosnl_fd(log->nl), POLLIN },
@@ -587,7 +622,7 @@ int log_turn(struct paxosnl_log *log, uint64_t until)
 	const uint64_t due = log_wake(log), wake = MIN(until, due), now = due ? nl_now() : 0;
 	int rc = 0, i;
 
-	if (wake > now && poll(fds, FDS, (int)MIN((wake - now - 1) / 1000 + 1, 1000)) < 0)
+	if (wake > now && poll(fds, FDS, (int)((MIN(wake - now, WAIT_MAX) + 999) / 1000)) < 0)
 		rc = EINTR;
 	/* If work was due at once, the descriptors can wait for a later turn. */
 	for (i = 0; due && wake <= now && i < FDS; i++)
@@ -596,13 +631,128 @@ int log_turn(struct paxosnl_log *log, uint64_t until)
 	return rc;
 }
 
+/* The new barriers share that of the turn. They have the cookie 0 until it has begun. */
+static void log_plan_turn(struct paxosnl_log *log, struct paxos_channel_turn *t)
+{
+	const struct reader *r = log->reader;
+	struct log_barrier *b;
+
+	for (b = log->barriers; b; b = b->next) {
+		if (b->begun || b->begin_at)
+			continue;
+		b->begun = true;
+		b->cookie = 0;
+		t->parts |= PAXOS_TURN_BARRIER;
+	}
+	t->parts |= PAXOS_TURN_STATUS;
+	t->status.flags = log_status_flags(log);
+	if (r && !r->paused && !log->stuck.status) {
+		t->parts |= PAXOS_TURN_READ;
+		t->read.from = reader_instance(r) + 1;
+	}
+}
+
+static void log_number_barriers(struct paxosnl_log *log, uint64_t number)
+{
+	struct log_barrier *b;
+
+	for (b = log->barriers; b; b = b->next) {
+		if (!b->begun || b->cookie)
+			continue;
+		b->begun = number;
+		b->cookie = number;
+	}
+}
+
+/* Get the ns for which a turn may wait. */
+static uint64_t log_timeout(const struct paxosnl_log *log, uint64_t until)
+{
+	const uint64_t wake = until ? log_wake(log) : 0, now = wake ? nl_now() : 0;
+
+	until = MIN(until, wake);
+	return until > now ? 1000 * MIN(until - now, WAIT_MAX) : 0;
+}
+
+/*
+ * A turn does not look at the socket and at idle writers. They get only late answers, which can
+ * wait until a turn finds no other work. They would then keep the program's descriptor readable.
+ */
+static void log_drain(struct paxosnl_log *log, const struct paxos_channel_turn *t)
+{
+	const bool idle = !(t->status.state & PAXOS_CHANNEL_NEWS) && !t->enter.taken &&
+			  !t->enter.n_runs && !t->barrier;
+
+	log_read_socket(log, idle || log->errands);
+	if (idle && !writer_has_work(&log->requests))
+		writer_step(&log->requests);
+	if (idle && !writer_has_work(&log->values))
+		writer_step(&log->values);
+}
+
+/* A turn of one call. @w is the only writer that has work, or NULL. */
+static int log_turn_at_once(struct paxosnl_log *log, struct writer *w, uint64_t until, bool blocks)
+{
+	struct paxos_channel_turn t = { .writer = -1 };
+	const bool was_due = w && w->due;
+	struct writer_call call;
+	bool outdated;
+	int rc;
+
+	log_begin_step(log);
+	if (w)
+		writer_begin_turn(w, &call, &t);
+	log_plan_turn(log, &t);
+	if (blocks || !(was_due || t.enter.n_values || t.parts & PAXOS_TURN_BARRIER))
+		t.timeout = log_timeout(log, until);
+	rc = watch_turn(log->nl, &t);
+	if (t.parts & PAXOS_TURN_BARRIER)
+		log_number_barriers(log, t.barrier);
+	outdated = (w && writer_end_turn(w, &t)) || t.failed;
+	log_drain(log, &t);
+	if (!(t.failed & PAXOS_TURN_STATUS))
+		log_note_news(log, &t.status);
+	/* A callback may have made the handle follow, and the turn has not asked for such news. */
+	if (outdated || t.status.flags != log_status_flags(log)) {
+		log_read_news(log, &t.status);
+	} else {
+		log_share_barrier(log);
+		if (log->reader)
+			reader_note_roster(log->reader, &t.roster, t.status.prefix);
+	}
+	log_end_step(log);
+	watch_end_turn(log->nl);
+	return rc == -EINTR ? EINTR : 0;
+}
+
+/* @blocks: the caller wants only results, so the turn waits even after it has submitted. */
+static int log_choose_turn(struct paxosnl_log *log, uint64_t until, bool blocks)
+{
+	struct writer *values = writer_has_work(&log->values) ? &log->values : NULL;
+	struct writer *w = writer_has_work(&log->requests) ? &log->requests : values;
+
+	if (!watch_can_turn(log->nl) || (values && w != values) || (w && !writer_can_turn(w)))
+		return log_turn_singly(log, until);
+	return log_turn_at_once(log, w, until, blocks);
+}
+
+/*
+ * Wait for work, but at most until @until. Then do one step. Returns EINTR if a signal came,
+ * otherwise 0.
+ */
+int log_turn(struct paxosnl_log *log, uint64_t until)
+{
+	return log_choose_turn(log, until, false);
+}
+
 enum paxosnl_status paxosnl_log_run(struct paxosnl_log *log, unsigned int timeout)
 {
 	enum paxosnl_status status = log_may_wait(log);
 
 	if (status)
 		return status;
-	log_turn(log, log->unreported.status ? 0 : nl_now() + (uint64_t)timeout * 1000);
+	log_turn(log, log->unreported.status || !timeout ? 0 : nl_now() + (uint64_t)timeout * 1000);
+	if (!log->unreported.status)
+		return PAXOSNL_OK;
 	status = log_return(log, &log->unreported);
 	log->unreported.status = PAXOSNL_OK;
 	log_arm(log);
@@ -679,6 +829,14 @@ enum paxosnl_status paxosnl_log_open_channel(struct paxosnl_log **logp, int fd)
 
 static void log_close_fd(struct paxosnl_log *log)
 {
+	/* The program's set outlasts the handle. A child must leave it as its parent needs it. */
+	if (log->lender && log->lender == getpid()) {
+		log_unwatch_fd(log, paxosnl_fd(log->nl));
+		log_unwatch_fd(log, log_news_fd(log));
+		log_unwatch_fd(log, writer_fd(&log->values));
+		log_unwatch_fd(log, writer_fd(&log->requests));
+	}
+	log->lender = 0;
 	if (log->epoll >= 0)
 		close(log->epoll);
 	if (log->timer >= 0)
@@ -738,24 +896,54 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout)
 	log->requests.timeout = timeout;
 }
 
-int paxosnl_log_fd(struct paxosnl_log *log)
+/* Put the handle's descriptors into its new set. If that is -1, errno has the reason. */
+static enum paxosnl_status log_fill_epoll(struct paxosnl_log *log, int epoll, void *data)
 {
 	int error;
 
-	if (log->epoll >= 0)
-		return log->epoll;
-	log->epoll = epoll_create1(EPOLL_CLOEXEC);
-	log->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+	log->epoll = epoll;
+	log->epoll_data = data;
+	log->values.epoll_data = data;
+	log->requests.epoll_data = data;
 	log->armed = UINT64_MAX;
-	if (log->epoll < 0 || log->timer < 0 || log_watch_fd(log, log->timer) ||
+	if (epoll < 0 || log_watch_fd(log, log->timer) ||
 	    log_watch_fd(log, paxosnl_fd(log->nl)) || log_watch_fd(log, log_news_fd(log)) ||
-	    writer_watch(&log->values, log->epoll) || writer_watch(&log->requests, log->epoll)) {
+	    writer_watch(&log->values, epoll) || writer_watch(&log->requests, epoll)) {
 		error = errno;
 		log_close_fd(log);
-		log_fail(log, error, NULL);
+		return log_fail(log, error, NULL);
 	}
 	log_arm(log);
+	return PAXOSNL_OK;
+}
+
+int paxosnl_log_fd(struct paxosnl_log *log)
+{
+	if (log->lender) {
+		log_fail(log, EEXIST, "the handle uses the program's epoll set");
+		return -1;
+	}
+	if (log->epoll < 0) {
+		log->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+		log_fill_epoll(log, log->timer < 0 ? -1 : epoll_create1(EPOLL_CLOEXEC), NULL);
+	}
 	return log->epoll;
+}
+
+enum paxosnl_status paxosnl_log_set_epoll(struct paxosnl_log *log, int epoll, void *data)
+{
+	if (log->epoll >= 0)
+		return log_fail(log, EEXIST, "the handle has an epoll set already");
+	log->lender = getpid();
+	return log_fill_epoll(log, fcntl(epoll, F_DUPFD_CLOEXEC, 0), data);
+}
+
+int paxosnl_log_wait_time(const struct paxosnl_log *log)
+{
+	const uint64_t wake = log->epoll < 0 ? log_wake(log) : log->armed;
+	const uint64_t now = wake ? nl_now() : 0;
+
+	return wake > now ? (int)MIN((wake - now - 1) / 1000 + 1, INT_MAX) : 0;
 }
 
 /*
@@ -1072,7 +1260,7 @@ enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_status stat
 			       struct log_wait *wait, struct paxosnl_receipt *receipt)
 {
 	while (!status && !wait->done)
-		log_turn(log, UINT64_MAX);
+		log_choose_turn(log, UINT64_MAX, true);
 	status = status ? : log_return(log, &wait->failure);
 	if (receipt) {
 		*receipt = wait->receipt;

@@ -73,9 +73,11 @@ STAILQ_HEAD(command_list, command);
  * @releases: number of closed locks whose release has no result yet
  * @look_at: time of the next read of the log, even if no event arrives
  * @busy: callbacks may be running
- * @epoll: the descriptor that paxosnl_log_fd() returns, -1 = the program has not asked for it
- * @timer: timerfd in @epoll
- * @armed: time to which @timer is set
+ * @epoll: the set that has the handle's descriptors, -1 = none
+ * @epoll_data: the data of their events
+ * @lender: the process that has given @epoll to the handle, 0 = the handle has made it
+ * @timer: timerfd in a set that the handle has made, otherwise -1
+ * @armed: time at which the user of @epoll is to run the handle
  * @last: the last error that a function returned
  * @group: name of the group
  */
@@ -118,6 +120,8 @@ struct paxosnl_log {
 	uint64_t look_at;
 	bool busy;
 	int epoll;
+	void *epoll_data;
+	pid_t lender;
 	int timer;
 	uint64_t armed;
 	struct failure last;

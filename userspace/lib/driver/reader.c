@@ -592,6 +592,16 @@ static bool reader_is_due(struct reader *r)
 				       reader_fills(r, r->saved, instance, SNAPSHOT_DUE));
 }
 
+/* @upto is a prefix from before @roster. A node that has lost its log may lack recoveries. */
+void reader_note_roster(struct reader *r, const struct paxos_channel_roster *roster, uint64_t upto)
+{
+	if (!r->wants_roster || upto < r->roster_upto)
+		return;
+	r->roster = *roster;
+	r->roster_at = nl_now();
+	r->roster_upto = upto;
+}
+
 /* Learn the recoveries before the entries are read, because "apply" cannot wait for the group. */
 static int reader_learn_roster(struct reader *r)
 {
@@ -603,9 +613,7 @@ static int reader_learn_roster(struct reader *r)
 	rc = watch_roster(r->st.nl, r->st.name, &roster);
 	if (rc)
 		return rc == -EOPNOTSUPP ? 0 : rc;
-	r->roster = roster;
-	r->roster_at = nl_now();
-	r->roster_upto = r->st.group.prefix;
+	reader_note_roster(r, &roster, r->st.group.prefix);
 	return 0;
 }
 

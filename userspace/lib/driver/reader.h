@@ -221,6 +221,7 @@ void reader_serve(struct reader *r, const struct paxosnl_service *service);
 bool reader_doubt(struct reader *r, uint64_t latest);
 void reader_close(struct reader *r);
 int reader_check_label(struct reader *r);
+void reader_note_roster(struct reader *r, const struct paxos_channel_roster *roster, uint64_t upto);
 int reader_step(struct reader *r);
 int reader_save(struct reader *r);
 int reader_end_save(struct reader *r);

@@ -21,8 +21,6 @@
 #include "netlink/watch.h"
 #include "writer.h"
 
-#define WRITER_BATCH	256u	/* most values in one call */
-#define WRITER_RUNS	64u	/* most completions that one call reads */
 #define WRITER_PAUSE	2000	/* microseconds until the next attempt if the kernel has no room */
 
 #define WRITER_SEE_HEALTH	"\"paxosctl group health\" on each node says what the trim waits for"
@@ -78,9 +76,10 @@ int writer_fd(const struct writer *w)
  */
 int writer_watch(struct writer *w, int epoll)
 {
+	struct epoll_event event = { EPOLLIN, { w->epoll_data } };
+
 	w->epoll = epoll;
-	if (epoll < 0 || !w->channel ||
-	    !epoll_ctl(epoll, EPOLL_CTL_ADD, writer_fd(w), &(struct epoll_event){ EPOLLIN }))
+	if (epoll < 0 || !w->channel || !epoll_ctl(epoll, EPOLL_CTL_ADD, writer_fd(w), &event))
 		return 0;
 	return nl_errorf(w->nl, -errno, "cannot watch the channel: %m");
 }
@@ -372,70 +371,88 @@ static void writer_refused(struct writer *w, uint64_t first, uint32_t count, int
 	group_explain(w->nl, w->group, error, w->why, sizeof(w->why));
 }
 
-/*
- * Make one call to the kernel. The call submits the values in @e (if any) and reads completions.
- * Returns true if there may be more completions.
- */
-static bool writer_enter(struct writer *w, struct paxos_channel_enter e)
+/* Handle a call that has returned @rc. Returns true if it has read all completions. */
+static bool writer_entered(struct writer *w, const struct paxos_channel_enter *e, int rc)
 {
-	struct paxos_channel_run runs[WRITER_RUNS];
+	const struct paxos_channel_run *runs = (const void *)(uintptr_t)e->runs;
 	uint32_t i;
-	int rc;
 
-	e.client = w->session.client;
-	e.runs = (uintptr_t)runs;
-	e.max_runs = WRITER_RUNS;
-	rc = paxosnl_channel_enter(w->channel, &e);
-	if (rc && e.n_values) {
-		writer_refused(w, e.sequence, e.n_values, rc);
+	if (rc && e->n_values) {
+		writer_refused(w, e->sequence, e->n_values, rc);
 	} else if (rc) {
 		writer_stop(w, rc, true, paxosnl_channel_error(w->channel));
 		w->over = true;
 	}
 	if (rc)
-		return false;
-	if (e.taken)
-		w->taken = MAX(w->taken, e.sequence + e.taken - 1);
-	writer_returned(w, e.sequence + e.taken, e.n_values - e.taken);
-	if (e.n_values && e.taken == e.n_values)
+		return !e->n_values;
+	if (e->taken)
+		w->taken = MAX(w->taken, e->sequence + e->taken - 1);
+	writer_returned(w, e->sequence + e->taken, e->n_values - e->taken);
+	if (e->n_values && e->taken == e->n_values)
 		w->batch = MIN(2 * w->batch, WRITER_BATCH);
-	if (!e.n_runs)
-		return false;
+	if (!e->n_runs)
+		return true;
 	w->due = true;
 	w->look |= !paxosnl_session_is_open(w->nl, w->group, &w->session);
-	for (i = 0; i < e.n_runs; i++)
+	for (i = 0; i < e->n_runs; i++)
 		writer_run_done(w, &runs[i]);
-	return e.n_runs == WRITER_RUNS;
+	return e->n_runs < WRITER_RUNS;
+}
+
+static bool writer_is_hindered(const struct writer *w)
+{
+	return w->paused || w->error || w->look;
 }
 
 /*
- * Submit one batch of the values that are due. All values of a batch have the same kind and
- * consecutive sequences. Returns false if no value is due.
+ * Prepare a call that submits one batch of the values that are due, if any, and reads completions.
+ * All values of a batch have the same kind and consecutive sequences. Returns true if further
+ * values may be due.
  */
-static bool writer_submit_batch(struct writer *w)
+static bool writer_fill(struct writer *w, struct writer_call *call, struct paxos_channel_enter *e)
 {
-	struct paxos_channel_value values[WRITER_BATCH];
-	struct paxos_channel_enter e = { .values = (uintptr_t)values };
 	uint64_t sequence;
+	uint32_t n = 0;
 
-	while (e.n_values < w->batch && (sequence = paxosnl_submitter_next(w->submitter))) {
+	*e = (struct paxos_channel_enter){
+		.client = w->session.client, .values = (uintptr_t)call->values,
+		.runs = (uintptr_t)call->runs, .max_runs = WRITER_RUNS,
+	};
+	if (!w->numbered || writer_is_hindered(w))
+		return false;
+	while (n < w->batch && (sequence = paxosnl_submitter_next(w->submitter))) {
 		const struct writer_value *value = writer_at(w, sequence - w->session.applied - 1);
 
-		if (!e.n_values) {
-			e.sequence = sequence;
-			e.kind = value->kind;
+		if (!n) {
+			e->sequence = sequence;
+			e->kind = value->kind;
 		}
-		if (sequence != e.sequence + e.n_values || value->kind != e.kind) {
+		if (sequence != e->sequence + n || value->kind != e->kind) {
 			paxosnl_submitter_returned(w->submitter, sequence);
-			break;
+			return true;
 		}
-		values[e.n_values++] = (struct paxos_channel_value){
+		call->values[n++] = (struct paxos_channel_value){
 			(uintptr_t)value->bytes, value->length,
 		};
+		e->n_values = n;
 	}
-	if (e.n_values)
-		writer_enter(w, e);
-	return e.n_values;
+	return n == w->batch;
+}
+
+/* Submit all due values, and read completions unless @drained. Returns true after any call. */
+static bool writer_enter(struct writer *w, bool drained)
+{
+	struct paxos_channel_enter e;
+	struct writer_call call;
+	bool called = false;
+
+	for (; w->channel; called = true) {
+		writer_fill(w, &call, &e);
+		if (drained && !e.n_values)
+			break;
+		drained = writer_entered(w, &e, paxosnl_channel_enter(w->channel, &e));
+	}
+	return called;
 }
 
 static int writer_entry_cb(const struct paxosnl_entry *entry,
@@ -493,24 +510,22 @@ static void writer_explain_timeout(struct writer *w)
 	group_explain(w->nl, w->group, full ? -ENOSPC : 0, w->why, sizeof(w->why));
 }
 
-/* Submit the values that are due, and report those that have a result. */
-void writer_step(struct writer *w)
+static void writer_begin_step(struct writer *w)
 {
-	const bool was_open = w->channel && !w->numbered;
-
+	w->was_idle = w->channel && !w->numbered;
 	w->due = false;
 	w->paused = false;
 	if (w->count && !w->error)
 		writer_prepare(w);
-	while (w->numbered && !w->paused && !w->error && !w->look && writer_submit_batch(w))
-		continue;
-	while (w->channel && writer_enter(w, (struct paxos_channel_enter){ .n_values = 0 }))
-		continue;
+}
+
+static void writer_end_step(struct writer *w)
+{
 	if (w->look)
 		writer_look(w);
 	/* A result can make another value due, but the last one cannot. */
 	w->due = w->due && w->count;
-	if (w->error == -ENODEV && was_open && !writer_in_doubt(w)) {
+	if (w->error == -ENODEV && w->was_idle && !writer_in_doubt(w)) {
 		/*
 		 * The channel belongs to a group that was stopped. The group may have been started
 		 * again, so try a new session with a new channel.
@@ -524,4 +539,43 @@ void writer_step(struct writer *w)
 			writer_explain_timeout(w);
 		writer_give_up(w, w->error ? : -ETIMEDOUT, w->why);
 	}
+}
+
+/* Submit the values that are due, and report those that have a result. */
+void writer_step(struct writer *w)
+{
+	writer_begin_step(w);
+	writer_enter(w, false);
+	writer_end_step(w);
+}
+
+/* A turn submits before it waits, so a writer that is refused would never pause. */
+bool writer_can_turn(const struct writer *w)
+{
+	return w->channel && !writer_is_hindered(w);
+}
+
+/* Begin a step whose first call is a part of @t. The turn may wait until writer_wake(). */
+void writer_begin_turn(struct writer *w, struct writer_call *call, struct paxos_channel_turn *t)
+{
+	writer_begin_step(w);
+	w->due = writer_fill(w, call, &t->enter) || writer_is_hindered(w);
+	t->parts |= PAXOS_TURN_ENTER;
+	t->writer = writer_fd(w);
+}
+
+/* End that step. Returns true if it may have reported results that are later than @t->status. */
+bool writer_end_turn(struct writer *w, struct paxos_channel_turn *t)
+{
+	bool later = t->failed & PAXOS_TURN_ENTER, drained;
+	const int rc = later ? paxosnl_channel_enter(w->channel, &t->enter) : 0;
+
+	w->due = false;
+	/* Only a status from after the completions proves that their session was open. P28 */
+	watch_offer(w->nl, t->failed ? NULL : &t->status);
+	drained = writer_entered(w, &t->enter, rc);
+	watch_offer(w->nl, NULL);
+	later |= writer_enter(w, drained) || w->look;
+	writer_end_step(w);
+	return later;
 }

@@ -8,6 +8,15 @@
 
 #include "paxosnl.h"
 
+#define WRITER_BATCH	256u	/* most values in one call */
+#define WRITER_RUNS	64u	/* most completions that one call reads */
+
+/* The memory that one call on the channel points to. */
+struct writer_call {
+	struct paxos_channel_value values[WRITER_BATCH];
+	struct paxos_channel_run runs[WRITER_RUNS];
+};
+
 /**
  * struct writer_value - a value whose result the writer has not reported yet
  * @bytes: a copy of the value's bytes, from malloc()
@@ -32,6 +41,7 @@ struct writer_value {
  * @group: name of the group
  * @timeout: how long the writer waits for the result of each new value, in ms
  * @epoll: epoll set in which the writer keeps the descriptor of @channel, -1 = none
+ * @epoll_data: the data of its events
  * @before: called before the kernel gets new values, NULL = none; if the callback fails, the writer
  *	gives up those values
  * @data: passed to @before
@@ -48,6 +58,7 @@ struct writer_value {
  * @batch: maximum number of values in the next call on @channel; the writer lowers this limit
  *	when the kernel refuses a call that has several values
  * @due: writer_step() has work to do, and should be called at once
+ * @was_idle: the present step has begun with a channel, and without values in flight
  * @held: the caller lets the writer submit no new value for now
  * @hint: why it is @held, NULL = not known
  * @paused: the writer submits nothing at the moment, because the kernel has no room or the node
@@ -65,6 +76,7 @@ struct writer {
 	const char *group;
 	uint32_t timeout;
 	int epoll;
+	void *epoll_data;
 	int (*before)(void *data);
 	void *data;
 	struct paxosnl_channel *channel;
@@ -77,6 +89,7 @@ struct writer {
 	uint64_t taken;
 	size_t batch;
 	bool due;
+	bool was_idle;
 	bool held;
 	const char *hint;
 	bool paused;
@@ -94,6 +107,9 @@ int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *b
 const struct writer_value *writer_find(struct writer *w, uint64_t client, uint64_t sequence);
 int writer_resend(struct writer *w);
 void writer_step(struct writer *w);
+bool writer_can_turn(const struct writer *w);
+void writer_begin_turn(struct writer *w, struct writer_call *call, struct paxos_channel_turn *t);
+bool writer_end_turn(struct writer *w, struct paxos_channel_turn *t);
 void writer_give_up(struct writer *w, int error, const char *why);
 void writer_fail(struct writer *w, int error, bool refused, const char *why);
 int writer_watch(struct writer *w, int epoll);

@@ -11,6 +11,7 @@
 #include "watch.h"
 
 #define WATCH_RETRY	1000000	/* microseconds until the next attempt to open a watch */
+#define TURN_ENTRIES	1024	/* as many as a reader takes in one step */
 
 /**
  * struct watch - a channel that reads a group
@@ -18,9 +19,11 @@
  * @name: name of the group; it belongs to the caller of watch_open()
  * @ended: the group was deleted
  * @cannot_skim: the module lacks PAXOS_CHANNEL_SKIM
+ * @cannot_turn: PAXOS_CHANNEL_TURN has failed, as it does with a module before 0.5
  * @lineage: watch_lineage() the status to which @known belongs, 0 = none
  * @known: the fields of the group that the channel does not tell
  * @offered: see watch_offer()
+ * @fetched: the read of a turn whose entries are still in @entries, NULL = none
  * @entries: buffer for entries, with room for the longest
  */
 struct watch {
@@ -28,9 +31,11 @@ struct watch {
 	const char *name;
 	bool ended;
 	bool cannot_skim;
+	bool cannot_turn;
 	uint32_t lineage;
 	struct paxosnl_group known;
 	const struct paxos_channel_status *offered;
+	const struct paxos_channel_read *fetched;
 	uint64_t entries[4 * PAXOS_VALUE_MAX / sizeof(uint64_t)];
 };
 
@@ -96,6 +101,7 @@ static int watch_call(struct paxosnl *nl, unsigned int request, struct paxos_cha
 	struct watch *w = nl->watch;
 	const int rc = paxosnl_channel_call(w->channel, request, call);
 
+	w->fetched = NULL;
 	if (!rc)
 		return 0;
 	w->ended |= rc == -ENODEV;
@@ -125,6 +131,39 @@ void watch_offer(struct paxosnl *nl, const struct paxos_channel_status *status)
 {
 	if (nl->watch)
 		nl->watch->offered = status;
+}
+
+bool watch_can_turn(const struct paxosnl *nl)
+{
+	return nl->watch && !nl->watch->ended && !nl->watch->cannot_turn;
+}
+
+/*
+ * Make a turn, and keep its entries for watch_entries(). @t must be valid until watch_end_turn().
+ * The caller repeats the failed parts as single calls, which report the errors.
+ */
+int watch_turn(struct paxosnl *nl, struct paxos_channel_turn *t)
+{
+	struct watch *w = nl->watch;
+	int rc;
+
+	t->call.size = sizeof(*t);
+	t->read.call.size = sizeof(t->read);
+	t->read.entries = (uintptr_t)w->entries;
+	t->read.length = sizeof(w->entries);
+	t->read.max_entries = TURN_ENTRIES;
+	rc = paxosnl_channel_call(w->channel, PAXOS_CHANNEL_TURN, &t->call);
+	if (rc)
+		t->failed = t->parts;
+	w->cannot_turn = rc && rc != -EINTR;
+	w->fetched = t->read.n_entries && !(t->failed & PAXOS_TURN_READ) ? &t->read : NULL;
+	return rc;
+}
+
+void watch_end_turn(struct paxosnl *nl)
+{
+	if (nl->watch)
+		nl->watch->fetched = NULL;
 }
 
 /* Begin a barrier if *@number is 0, and otherwise drop that barrier. */
@@ -341,6 +380,17 @@ static int watch_deliver(struct paxos_channel_read *r, uint64_t last, bool skims
 	return rc;
 }
 
+static int watch_fetch(struct paxosnl *nl, struct paxos_channel_read *r, uint64_t last, bool skims)
+{
+	const struct paxos_channel_read *fetched = nl->watch->fetched;
+
+	/* A caller that wants more than the turn has seen may know of later entries. */
+	if (skims || !fetched || fetched->from != r->from || fetched->prefix < last)
+		return watch_call(nl, skims ? PAXOS_CHANNEL_SKIM : PAXOS_CHANNEL_READ, &r->call);
+	*r = *fetched;
+	return 0;
+}
+
 static int watch_read(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
 		      bool skims, paxosnl_entry_cb cb, void *data)
 {
@@ -360,7 +410,7 @@ static int watch_read(struct paxosnl *nl, const char *name, uint64_t from, uint6
 	for (r = watch_read_from(w, from); !rc && r.from <= last;) {
 		r.max_entries = (uint32_t)MIN(last - r.from + 1, UINT32_MAX);
 		skims &= !w->cannot_skim;
-		rc = watch_call(nl, skims ? PAXOS_CHANNEL_SKIM : PAXOS_CHANNEL_READ, &r.call);
+		rc = watch_fetch(nl, &r, last, skims);
 		if (rc == -ENOTTY && skims) {
 			w->cannot_skim = true;
 			rc = 0;
