@@ -227,6 +227,7 @@ static void log_report(struct paxosnl_log *log)
 static bool log_step_reader(struct paxosnl_log *log)
 {
 	struct reader *r = log->reader;
+	const uint64_t before = reader_instance(r);
 	int rc;
 
 	if (r->saver && saver_has_finished(r->saver, &r->st)) {
@@ -242,6 +243,9 @@ static bool log_step_reader(struct paxosnl_log *log)
 		return false;
 	}
 	rc = reader_step(r);
+	/* The check of the durable position gets its own step, or it would delay a value. */
+	if (r->flushed.running >= 0 && reader_instance(r) > before)
+		log->look_at = MIN(log->look_at, r->flushed.running_at);
 	if (rc == -ENODATA && nl_mode(log->nl)->served)
 		log->stuck_until = nl_now() + STUCK_PAUSE;
 	/*
