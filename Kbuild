@@ -62,6 +62,7 @@ paxos-core := \
 	kmod/core/step.o \
 	kmod/core/types/ballot.o \
 	kmod/core/types/digest.o \
+	kmod/core/types/lanes.o \
 	kmod/core/types/pool.o \
 	kmod/core/types/quorum.o \
 	kmod/core/types/reason.o \

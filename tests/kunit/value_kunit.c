@@ -6,6 +6,8 @@
  */
 
 #include "cluster.h"
+#include "types/digest.h"
+#include "types/lanes.h"
 
 static const u8 identity[PAXOS_ID_BYTES] = "an identity here";
 
@@ -254,6 +256,47 @@ static void digest_matches_the_documentation(struct kunit *test)
 	}
 }
 
+/* Ask the CPU itself, so that a mistake in paxos_avx2_begin() cannot skip the test. */
+static bool has_avx2(void)
+{
+#if !defined(__x86_64__) || defined(CONFIG_UML)
+	return false;
+#elif defined(__KERNEL__)
+	return boot_cpu_has(X86_FEATURE_AVX2);
+#else
+	return __builtin_cpu_supports("avx2");
+#endif
+}
+
+/* A value of one fragment has only the plain way. */
+static void vector_digest_equals_the_plain_one_for_all_lengths(struct kunit *test)
+{
+	const u32 unit = PAXOS_WIRE_FRAGMENT_SIZE;
+	__be64 plain[1 + PAXOS_VALUE_MAX / PAXOS_WIRE_FRAGMENT_SIZE];
+	struct paxos_pool *pool = new_pool(test, 2, 2, 8);
+	u8 *in = new_bytes(test, PAXOS_VALUE_MAX, 1);
+	struct paxos_value *value;
+	u32 length;
+
+	if (!has_avx2())
+		kunit_skip(test, "this CPU or kernel has no AVX2");
+	value = new_value(test, pool, PAXOS_VALUE_MAX);
+	paxos_value_write(value, 0, in, PAXOS_VALUE_MAX);
+	KUNIT_ASSERT_EQ(test, paxos_lanes_hash(identity, value->page, 32, plain), 32);
+	plain[1] = cpu_to_be64(paxos_digest_bytes(identity, in, unit));
+	for (length = unit + 1; length <= PAXOS_VALUE_MAX; length++) {
+		const u32 last = (length - 1) / unit, at = last * unit;
+
+		plain[0] = cpu_to_be64((u64)PAXOS_KIND_VALUE << 32 | length);
+		plain[1 + last] = cpu_to_be64(paxos_digest_bytes(identity, in + at, length - at));
+		value->length = length;
+		KUNIT_ASSERT_EQ_MSG(test, paxos_value_digest(value, identity),
+				    paxos_digest_bytes(identity, plain, 8 * (2 + last)),
+				    "%u bytes", length);
+	}
+	release_value(test, pool, value);
+}
+
 static void digest_depends_on_the_order_of_fragments(struct kunit *test)
 {
 	struct paxos_pool *pool = new_pool(test, 2, 2, 8);
@@ -349,6 +392,7 @@ static struct kunit_case value_cases[] = {
 	KUNIT_CASE_PARAM(digest_depends_on_every_byte, sizes_gen_params),
 	KUNIT_CASE_PARAM(digest_depends_on_kind_length_and_identity, sizes_gen_params),
 	KUNIT_CASE(digest_matches_the_documentation),
+	KUNIT_CASE_SLOW(vector_digest_equals_the_plain_one_for_all_lengths),
 	KUNIT_CASE(digest_depends_on_the_order_of_fragments),
 	KUNIT_CASE(failed_allocation_leaks_nothing),
 	KUNIT_CASE(failed_allocation_reports_a_full_log),

@@ -73,6 +73,25 @@ static inline void paxos_blake2s(u8 out[32], const void *data, size_t len)
 	blake2s(NULL, 0, data, len, out, 32);
 }
 
+#if defined(CONFIG_X86_64) && !defined(CONFIG_UML)
+#include <asm/cpufeature.h>
+#include <asm/fpu/api.h>
+
+#define PAXOS_AVX2
+
+/* If this returns true, the caller may use AVX2, and must not sleep, until paxos_avx2_end(). */
+static inline bool paxos_avx2_begin(void)
+{
+	if (!boot_cpu_has(X86_FEATURE_AVX2) ||
+	    !cpu_has_xfeatures(XFEATURE_MASK_SSE | XFEATURE_MASK_YMM, NULL) || !irq_fpu_usable())
+		return false;
+	kernel_fpu_begin();
+	return true;
+}
+
+#define paxos_avx2_end		kernel_fpu_end
+#endif
+
 #else
 
 #include <endian.h>
@@ -233,6 +252,12 @@ static inline u64 paxos_siphash_3u64(const u64 key[2], u64 a, u64 b, u64 c)
 void paxos_blake2s(u8 out[32], const void *data, size_t len);
 
 #define memzero_explicit	explicit_bzero
+
+#if defined(__x86_64__) && defined(__LP64__)
+#define PAXOS_AVX2
+#define paxos_avx2_begin()	__builtin_cpu_supports("avx2")
+#define paxos_avx2_end()	((void)0)
+#endif
 
 #endif /* __KERNEL__ */
 

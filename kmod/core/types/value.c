@@ -2,6 +2,7 @@
 /* Values. A value has a reference count, and keeps its bytes in chunks from a pool. */
 
 #include "digest.h"
+#include "lanes.h"
 #include "value.h"
 
 #define INLINE_OFFSET	offsetof(struct paxos_value, bytes)
@@ -150,14 +151,17 @@ void paxos_value_read(struct paxos_value *value, u32 offset, u8 *dst, u32 length
 	}
 }
 
-static u64 digest_fragments(struct paxos_value *value, const u8 identity[16])
+static noinline u64 digest_fragments(struct paxos_value *value, const u8 identity[16])
 {
-	__be64 hash[1 + PAXOS_VALUE_MAX / PAXOS_WIRE_FRAGMENT_SIZE];
+	__be64 hash[1 + PAXOS_VALUE_MAX / PAXOS_WIRE_FRAGMENT_SIZE] __uninitialized;
 	u32 fragments = DIV_ROUND_UP(value->length, PAXOS_WIRE_FRAGMENT_SIZE);
-	u32 i;
+	u32 i = 0;
 
 	hash[0] = value->head;
-	for (i = 0; i < fragments; i++) {
+	if (value->pages)
+		i = paxos_lanes_hash(identity, value->page,
+				     value->length / PAXOS_WIRE_FRAGMENT_SIZE, hash + 1);
+	for (; i < fragments; i++) {
 		const u32 length = paxos_value_fragment_length(value->length, i);
 
 		hash[1 + i] = cpu_to_be64(paxos_digest_bytes(identity,
