@@ -101,6 +101,7 @@ paxos-kernel := \
 	kmod/group/thread.o \
 	kmod/group/timer.o \
 	kmod/group/trace.o \
+	kmod/group/train.o \
 	kmod/group/universal.o \
 	kmod/group/wipe.o \
 	kmod/input/journal_work.o \

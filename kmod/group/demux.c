@@ -13,7 +13,10 @@
 
 #include "demux.h"
 
-/* A member keeps the socket until no sample has come from it for this time. */
+/*
+ * A member keeps the socket until no sample has come from it for this time. Against a sender of
+ * long datagrams only long samples count, because only this socket receives trains whole.
+ */
 #define KEEP	HZ
 
 union any_address {
@@ -83,6 +86,8 @@ void paxos_demux_open(struct paxos_demux *demux, struct socket **sock,
 	struct socket *second;
 
 	spin_lock_init(&demux->lock);
+	demux->seen_at = jiffies - KEEP - 1;
+	demux->long_at = demux->seen_at;
 	INIT_WORK(&demux->connect, connect_peer);
 	if (sock_create_kern(sock_net(first), local->family, SOCK_DGRAM, 0, &second))
 		return;
@@ -96,20 +101,29 @@ void paxos_demux_open(struct paxos_demux *demux, struct socket **sock,
 		swap(demux->sock, *sock);
 }
 
-/* Note that a datagram with a valid tag has come from @from. Context: bottom halves off. */
-void paxos_demux_sample(struct paxos_demux *demux, const struct paxos_addr *from)
+/*
+ * Note that a datagram with a valid tag has come from @from. Returns true if that member has the
+ * socket, or is about to get it. Context: bottom halves off.
+ */
+bool paxos_demux_sample(struct paxos_demux *demux, const struct paxos_addr *from, bool is_long)
 {
+	bool holds;
+
 	if (!demux->sock)
-		return;
+		return false;
 	spin_lock(&demux->lock);
-	if (paxos_addr_equal(&demux->peer, from)) {
-		demux->seen_at = jiffies;
-	} else if (!demux->peer.family || jiffies - demux->seen_at > KEEP) {
+	holds = paxos_addr_equal(&demux->peer, from);
+	if (!holds && jiffies - (is_long ? demux->long_at : demux->seen_at) > KEEP) {
 		demux->peer = *from;
-		demux->seen_at = jiffies;
 		schedule_work(&demux->connect);
+		holds = true;
 	}
+	if (holds)
+		demux->seen_at = jiffies;
+	if (holds && is_long)
+		demux->long_at = jiffies;
 	spin_unlock(&demux->lock);
+	return holds;
 }
 
 /* No CPU may still be in paxos_demux_sample(). */

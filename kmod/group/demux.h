@@ -19,6 +19,7 @@ struct socket;
  * @lock: guards the fields below; taken with bottom halves off
  * @peer: address to which @sock is connected, or is about to be; family 0 = none
  * @seen_at: time of the last sample from @peer, in jiffies
+ * @long_at: likewise for the last long one
  * @connect: connects @sock to @peer
  */
 struct paxos_demux {
@@ -26,12 +27,13 @@ struct paxos_demux {
 	spinlock_t lock;	/* guards the fields below */
 	struct paxos_addr peer;
 	unsigned long seen_at;
+	unsigned long long_at;
 	struct work_struct connect;
 };
 
 void paxos_demux_open(struct paxos_demux *demux, struct socket **sock,
 		      const struct paxos_addr *local);
-void paxos_demux_sample(struct paxos_demux *demux, const struct paxos_addr *from);
+bool paxos_demux_sample(struct paxos_demux *demux, const struct paxos_addr *from, bool is_long);
 void paxos_demux_close(struct paxos_demux *demux);
 
 #endif

@@ -122,6 +122,7 @@ static int socket_bind(struct paxos_socket *socket, const struct net_device *dev
 		return err;
 	}
 	paxos_demux_open(&socket->demux, &socket->sock, &socket->addr);
+	paxos_trains_open(socket);
 	set_up_sock(socket, socket->sock->sk);
 	if (socket->demux.sock)
 		set_up_sock(socket, socket->demux.sock->sk);
@@ -254,6 +255,7 @@ bool paxos_socket_put(struct paxos_socket *socket)
  */
 void paxos_socket_release(struct paxos_socket *socket)
 {
+	paxos_trains_close(socket);
 	paxos_demux_close(&socket->demux);
 	kernel_sock_shutdown(socket->sock, SHUT_RDWR);
 	sock_release(socket->sock);

@@ -8,6 +8,7 @@
 
 #include "addr.h"
 #include "demux.h"
+#include "train.h"
 
 struct netlink_ext_ack;
 struct paxos_net;
@@ -15,7 +16,7 @@ struct sk_buff;
 struct sock;
 struct socket;
 
-/* UDP calls this function for each datagram; see encap_rcv in &struct udp_tunnel_sock_cfg. */
+/* This function gets each datagram or train; see encap_rcv in &struct udp_tunnel_sock_cfg. */
 typedef int (*paxos_socket_receive_t)(struct sock *sk, struct sk_buff *skb);
 
 /**
@@ -26,6 +27,7 @@ typedef int (*paxos_socket_receive_t)(struct sock *sk, struct sk_buff *skb);
  * @dev: name of the device or VRF to which the socket is bound, empty = none
  * @sock: the kernel's socket
  * @demux: a second socket, which only receives
+ * @trains: how the second socket receives trains
  * @receive: callback for each datagram
  * @users: number of groups that use the socket; under &paxos_net.mutex
  */
@@ -36,6 +38,7 @@ struct paxos_socket {
 	char dev[IFNAMSIZ];
 	struct socket *sock;
 	struct paxos_demux demux;
+	struct paxos_trains trains;
 	paxos_socket_receive_t receive;
 	unsigned int users;
 };

@@ -33,7 +33,8 @@
 	X(JOURNAL_WRITES, "journal-writes", "writes to the journal, each with one flush") \
 	X(REFILLS, "refills", "times that the pool grew or shrank")	\
 	X(REFILL_FAILED, "refill-failed", "failed allocations for the pool")	\
-	X(IN_HELD, "in-held", "messages that waited for others which they had overtaken")
+	X(IN_HELD, "in-held", "messages that waited for others which they had overtaken") \
+	X(FROM_TRAINS, "from-trains", "accepted datagrams that came as segments of one packet")
 
 enum paxos_counter {
 #define X(name, text, doc) PAXOS_COUNTER_##name,

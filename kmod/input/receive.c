@@ -19,9 +19,12 @@
 #include "receive.h"
 #include "run.h"
 
+/* UDP's own limit for a sender. A virtual machine can claim any length for the segments. */
+#define TRAIN_DATAGRAMS	128
+
 /**
  * struct arrival - a received datagram, or one message of a bundle
- * @skb: the datagram, beginning with its UDP header
+ * @skb: the datagram or its train, beginning with the UDP header
  * @bytes: length of @data in bytes
  * @data: the payload of the datagram, or the message, in linear memory
  * @bundled: the datagram has several messages
@@ -55,8 +58,6 @@ static enum paxos_reason check_length(struct arrival *a)
 	if (length < sizeof(*udp) || length > a->skb->len)
 		return PAXOS_REASON_LENGTH;
 	a->bytes = length - sizeof(*udp);
-	if (a->bytes > PAXOS_WIRE_LONG)
-		return PAXOS_REASON_LARGE;
 	/*
 	 * UDP drops datagrams with a wrong checksum, but accepts those without one. Nodes always
 	 * send a checksum, so a datagram that has none is damaged or forged.
@@ -67,15 +68,17 @@ static enum paxos_reason check_length(struct arrival *a)
 }
 
 /*
- * Sets @a->data to the payload. If the payload is not in the linear part of the skb, this function
- * copies it to scratch memory.
+ * Sets @a->data to the payload at @offset. If it is not in the linear part of the skb, this
+ * function copies it to scratch memory.
  *
  * Later code must read only @a->data, and never the pages of the skb. A sender on this host can
  * still write to pages that it has passed to its socket, so the sender could change the bytes after
  * this node has checked the tag.
  */
-static enum paxos_reason linearize(struct arrival *a)
+static enum paxos_reason linearize(struct arrival *a, u32 offset)
 {
+	if (a->bytes > PAXOS_WIRE_LONG)
+		return PAXOS_REASON_LARGE;
 	/*
 	 * A CPU collects outgoing heartbeats while it runs the timer or processes a received
 	 * bundle. If a traffic control rule redirects an outgoing datagram back to this node, the
@@ -84,7 +87,7 @@ static enum paxos_reason linearize(struct arrival *a)
 	 */
 	if (paxos_coalesce_is_active())
 		return PAXOS_REASON_NO_MEMORY;
-	a->data = skb_header_pointer(a->skb, sizeof(struct udphdr), a->bytes,
+	a->data = skb_header_pointer(a->skb, sizeof(struct udphdr) + offset, a->bytes,
 				     paxos_scratch()->in);
 	return a->data ? PAXOS_REASON_OK : PAXOS_REASON_SHORT;
 }
@@ -124,6 +127,15 @@ static void note_twin(struct arrival *a, struct paxos_peer_link *link)
 	       sizeof(incarnation));
 	WRITE_ONCE(link->twin, incarnation);
 	WRITE_ONCE(link->twin_at, paxos_timer_now());
+}
+
+static noinline void note_sample(struct paxos_socket *socket, const struct paxos_addr *from,
+				 u32 bytes)
+{
+	const bool is_long = bytes >= PAXOS_TRAIN_LEAST;
+
+	if (paxos_demux_sample(&socket->demux, from, is_long) && is_long)
+		paxos_trains_expect(socket);
 }
 
 /*
@@ -179,7 +191,7 @@ static enum paxos_reason authenticate(struct arrival *a, struct paxos_socket *so
 	 */
 	if (a->data[sizeof(struct paxos_wire_header) - 1] % PAXOS_DEMUX_SAMPLE == 0 &&
 	    paxos_keyring_sends(&group->core.keys)->id)
-		paxos_demux_sample(&socket->demux, &link->addr);
+		note_sample(socket, &link->addr, a->bytes);
 	return reason;
 }
 
@@ -277,7 +289,7 @@ static void process_bundle(const struct arrival *bundle, struct paxos_socket *so
 	paxos_coalesce_end();
 }
 
-static enum paxos_reason split_bundle(struct arrival *a, struct paxos_socket *socket)
+static noinline enum paxos_reason split_bundle(struct arrival *a, struct paxos_socket *socket)
 {
 	enum paxos_reason reason;
 	size_t unit = 0;
@@ -291,8 +303,57 @@ static enum paxos_reason split_bundle(struct arrival *a, struct paxos_socket *so
 	return PAXOS_REASON_OK;
 }
 
+static enum paxos_reason process_datagram(struct arrival *a, struct paxos_socket *socket,
+					  u32 offset)
+{
+	const enum paxos_reason reason = linearize(a, offset);
+
+	if (reason != PAXOS_REASON_OK)
+		return reason;
+	if (paxos_liveness_is_message(a->data, a->bytes))
+		return paxos_remote_receive(socket, a->skb, a->data);
+	if (paxos_bundle_may_be(a->data, a->bytes))
+		return split_bundle(a, socket);
+	return process_message(a, socket);
+}
+
+/*
+ * The network stack joins any datagrams that have the same addresses. So a valid one says nothing
+ * about the next, and each is checked and counted as if it had come alone.
+ */
+__flatten
+static noinline enum paxos_reason process_train(const struct arrival *train,
+						struct paxos_socket *socket)
+{
+	const u32 unit = skb_shinfo(train->skb)->gso_size;
+	u32 at = 0;
+
+	if (train->bytes > unit * TRAIN_DATAGRAMS)
+		return PAXOS_REASON_LARGE;
+	do {
+		struct arrival a = {
+			.skb = train->skb,
+			.stats = train->stats,
+			.bytes = min(unit, train->bytes - at),
+		};
+		const enum paxos_reason reason = process_datagram(&a, socket, at);
+
+		if (reason == PAXOS_REASON_OK)
+			paxos_stats_add(a.stats, PAXOS_COUNTER_FROM_TRAINS, 1);
+		else
+			count_drop(&a, reason);
+		at += unit;
+	} while (at < train->bytes);
+	return PAXOS_REASON_OK;
+}
+
+static bool is_train(const struct sk_buff *skb)
+{
+	return skb_is_gso(skb) && skb_shinfo(skb)->gso_type & SKB_GSO_UDP_L4;
+}
+
 /**
- * paxos_receive - process a datagram
+ * paxos_receive - process a datagram, or a train of them
  * @socket: socket that received the datagram
  * @skb: the datagram, beginning with its UDP header, linear or not; this function frees it
  *
@@ -300,6 +361,7 @@ static enum paxos_reason split_bundle(struct arrival *a, struct paxos_socket *so
  *
  * Context: bottom halves off, RCU read side.
  */
+__flatten
 void paxos_receive(struct paxos_socket *socket, struct sk_buff *skb)
 {
 	struct arrival a = { .skb = skb, .stats = socket->home->stats };
@@ -308,13 +370,8 @@ void paxos_receive(struct paxos_socket *socket, struct sk_buff *skb)
 	paxos_scratch_lock();
 	reason = check_length(&a);
 	if (reason == PAXOS_REASON_OK)
-		reason = linearize(&a);
-	if (reason == PAXOS_REASON_OK && paxos_liveness_is_message(a.data, a.bytes))
-		reason = paxos_remote_receive(socket, skb, a.data);
-	else if (reason == PAXOS_REASON_OK && paxos_bundle_may_be(a.data, a.bytes))
-		reason = split_bundle(&a, socket);
-	else if (reason == PAXOS_REASON_OK)
-		reason = process_message(&a, socket);
+		reason = unlikely(is_train(skb)) ? process_train(&a, socket) :
+						   process_datagram(&a, socket, 0);
 	paxos_scratch_unlock();
 	if (reason == PAXOS_REASON_OK) {
 		/*
@@ -329,7 +386,7 @@ void paxos_receive(struct paxos_socket *socket, struct sk_buff *skb)
 }
 
 /**
- * paxos_receive_udp - receive a datagram from UDP
+ * paxos_receive_udp - receive a datagram or a train from UDP
  * @sk: socket that received the datagram
  * @skb: the datagram, beginning with its UDP header and trimmed to its UDP length, linear or not;
  *	its checksum is correct or missing; this function frees it

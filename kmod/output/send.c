@@ -12,14 +12,14 @@
 #include "group/group.h"
 #include "group/scratch.h"
 #include "group/stats.h"
+#include "group/train.h"
 #include "send.h"
 #include "xmit.h"
 
 /*
  * A train is a row of messages of one length that leaves as one packet (UDP segmentation offload).
- * Its first message has at least TRAIN_LEAST bytes. 6.1 takes at most 64 segments.
+ * Linux 6.1 takes at most 64 segments.
  */
-#define TRAIN_LEAST	512
 #define TRAIN_SEGMENTS	64
 #define TRAIN_MOST	SZ_32K
 
@@ -200,7 +200,7 @@ void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch)
 		/* Skip messages that go only to this node, because the step has handled them. */
 		if (!out->to || out < sent)
 			continue;
-		if (out->size >= TRAIN_LEAST) {
+		if (out->size >= PAXOS_TRAIN_LEAST) {
 			sent = send_train(group, scratch, out);
 			if (sent > out)
 				continue;

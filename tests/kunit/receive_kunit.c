@@ -39,6 +39,7 @@
  * @checksum: checksum in the UDP header
  * @protocol: ETH_P_IP
  * @linear: number of bytes that follow the UDP header in the same buffer
+ * @segment: the packet is a train of datagrams of this length, 0 = it is one datagram
  * @wire: a copy of @bytes with the authentication tag filled in
  * @n_damaged: number of bytes of @wire that are damaged after the tag was made
  * @damaged_at: first damaged byte
@@ -55,6 +56,7 @@ struct bed {
 	u16 checksum;
 	u16 protocol;
 	u32 linear;
+	u32 segment;
 	u8 wire[2 * PAXOS_WIRE_MAX];
 	u32 n_damaged;
 	u32 damaged_at;
@@ -151,7 +153,8 @@ static struct sk_buff *make_skb(struct kunit *test, struct bed *bed)
 	u32 i;
 
 	memcpy(bed->wire, bed->bytes, sizeof(bed->wire));
-	kunit_seal(&bed->subkeys, bed->wire, bed->length);
+	if (!bed->segment)
+		kunit_seal(&bed->subkeys, bed->wire, bed->length);
 	for (i = 0; i < bed->n_damaged; i++)
 		bed->wire[bed->damaged_at + i] ^= 0x10;
 	skb = alloc_skb(sizeof(*ip) + sizeof(*udp) + bed->linear, GFP_KERNEL);
@@ -178,6 +181,8 @@ static struct sk_buff *make_skb(struct kunit *test, struct bed *bed)
 		skb_add_rx_frag(skb, 0, page, 0, paged, PAGE_SIZE);
 	}
 	skb->protocol = htons(bed->protocol);
+	skb_shinfo(skb)->gso_size = bed->segment;
+	skb_shinfo(skb)->gso_type = bed->segment ? SKB_GSO_UDP_L4 : 0;
 	return skb;
 }
 
@@ -660,6 +665,50 @@ static void unknown_source_gets_no_answer(struct kunit *test)
 	hrtimer_start(&bed->home->timer.timer, 0, HRTIMER_MODE_ABS_SOFT);
 }
 
+static void set_train(struct bed *bed, u32 segment, u32 length)
+{
+	bed->segment = segment;
+	bed->length = length;
+	bed->linear = length / 3;
+	bed->udp_length = length + sizeof(struct udphdr);
+}
+
+/* The datagrams are valid, damaged, for another group, valid, and cut short. */
+static void datagrams_of_a_train_are_checked_one_by_one(struct kunit *test)
+{
+	struct bed *bed = test->priv;
+	const u64 before = count(bed->home->stats, "").sum;
+	const u32 unit = bed->length;
+	int i;
+
+	KUNIT_ASSERT_LE(test, 5 * unit, sizeof(bed->bytes));
+	kunit_seal(&bed->subkeys, bed->bytes, unit);
+	for (i = 1; i < 5; i++) {
+		memcpy(bed->bytes + i * unit, bed->bytes, unit);
+		kunit_seal(&bed->subkeys, bed->bytes + i * unit, unit);
+	}
+	bed->bytes[2 * unit - 9] ^= 1;
+	bed->bytes[2 * unit + offsetof(struct paxos_wire_header, group)] ^= 1;
+	set_train(bed, unit, 5 * unit - 1);
+	receive(test, bed);
+	KUNIT_EXPECT_EQ(test, count(bed->group->stats, "in-hello").value, 2);
+	KUNIT_EXPECT_EQ(test, count(bed->group->stats, "from-trains").value, 2);
+	KUNIT_EXPECT_EQ(test, count(bed->group->stats, "drop-tag").value, 1);
+	KUNIT_EXPECT_EQ(test, count(bed->home->stats, "").sum, before + 2);
+}
+
+static void train_of_too_many_datagrams_is_dropped_as_a_whole(struct kunit *test)
+{
+	struct bed *bed = test->priv;
+	const u64 before = count(bed->home->stats, "drop-short").value;
+
+	set_train(bed, 1, 128);
+	receive(test, bed);
+	KUNIT_EXPECT_EQ(test, count(bed->home->stats, "drop-short").value, before + 128);
+	set_train(bed, 1, 129);
+	expect(test, bed, "drop-large", false);
+}
+
 static struct kunit_case receive_cases[] = {
 	KUNIT_CASE(hello_of_a_member_is_received),
 	KUNIT_CASE(datagram_in_two_buffers_is_received),
@@ -681,6 +730,8 @@ static struct kunit_case receive_cases[] = {
 	KUNIT_CASE(unknown_key_is_dropped),
 	KUNIT_CASE(messages_of_a_bundle_are_checked_one_by_one),
 	KUNIT_CASE(invalid_bundle_is_dropped_as_a_whole),
+	KUNIT_CASE(datagrams_of_a_train_are_checked_one_by_one),
+	KUNIT_CASE(train_of_too_many_datagrams_is_dropped_as_a_whole),
 	KUNIT_CASE(liveness_message_is_answered_once),
 	KUNIT_CASE(liveness_answers_are_limited),
 	KUNIT_CASE(liveness_message_in_two_buffers_is_received),
