@@ -86,6 +86,8 @@ int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 {
 	struct paxosnl_path rest = *path;
 	int rc = EXIT_DONE, lock = -1;
+	struct paxosnl_group present;
+	uint64_t before = 0;
 
 	rest.has_encrypt = false;
 	if (path->has_encrypt) {
@@ -94,6 +96,8 @@ int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 		if (rc || !group_has_changes(group, &rest))
 			return rc;
 	}
+	if (group->log_size && !paxosnl_group_get(ctl->nl, group->name, &present))
+		before = present.log_size;
 	if (group->log_size)
 		rc = enlarge_prepare(ctl, group->name, group->log_size, &lock);
 	if (!rc)
@@ -102,6 +106,9 @@ int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 	if (rc && lock >= 0)
 		stored_update(ctl, group->name);
 	stored_unlock(lock);
+	if (!rc && group->log_size < before)
+		note(ctl, "the log of \"%s\" has shrunk from %.6g to %.6g MiB", group->name,
+		     (double)before / (1 << 20), (double)group->log_size / (1 << 20));
 	if (!rc && group->local.family)
 		rc = group_move(ctl, group->name, group->force);
 	return rc ? : stored_note(ctl, group->name);
