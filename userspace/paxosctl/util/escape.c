@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Convert bytes to text. Text for a person uses backslash escapes, and JSON uses base64. */
+#include <sodium.h>
 #include <stdlib.h>
 
 #include "paxosctl.h"
@@ -65,28 +66,10 @@ char *escape(const void *bytes, size_t length)
  */
 char *base64(const void *bytes, size_t length)
 {
-	static const char digits[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	const unsigned char *from = bytes;
-	char *text = malloc((length + 2) / 3 * 4 + 1);
-	char *to = text;
-	size_t i;
+	const size_t size = sodium_base64_ENCODED_LEN(length, sodium_base64_VARIANT_ORIGINAL);
+	char *text = malloc(size);
 
 	if (!text)
 		return NULL;
-	for (i = 0; i < length; i += 3) {
-		size_t rest = length - i;
-		uint32_t three = (uint32_t)from[i] << 16;
-
-		if (rest > 1)
-			three |= (uint32_t)from[i + 1] << 8;
-		if (rest > 2)
-			three |= from[i + 2];
-		*to++ = digits[three >> 18];
-		*to++ = digits[three >> 12 & 63];
-		*to++ = rest > 1 ? digits[three >> 6 & 63] : '=';
-		*to++ = rest > 2 ? digits[three & 63] : '=';
-	}
-	*to = '\0';
-	return text;
+	return sodium_bin2base64(text, size, bytes, length, sodium_base64_VARIANT_ORIGINAL);
 }
