@@ -5,10 +5,6 @@
 
 #include "state/state.h"
 
-/* A change lists at most this many nodes, because the change must fit into one datagram. */
-#define PAXOS_SEATS_MAX	((PAXOS_INLINE_MAX - sizeof(struct paxos_wire_change)) / \
-			 sizeof(struct paxos_wire_seat))
-
 /*
  * Is a membership decided but not yet in force? While that is so, this node does not begin to work
  * on any instance above core->log.limit.
