@@ -51,7 +51,7 @@ has_appended() {
 
 # await_numbers HOST COUNT: wait for so many further numbers
 await_numbers() {
-	wait_for 40 slowly has_appended "$1" $(($(appended "$1") + $2))
+	wait_for 40 has_appended "$1" $(($(appended "$1") + $2))
 }
 
 # turn HOST COUNT: the service there appends so many numbers, and then runs on without load
@@ -81,7 +81,7 @@ agree() {
 	for i in "${@:2}"; do
 		echo >>"application.$i"
 	done
-	wait_for 30 slowly has_shown "${@:2}"
+	wait_for 30 has_shown "${@:2}"
 	[ "$(awk 'END { print $2 }' shown)" -ge "$1" ] || fail "$1 was acknowledged: $(<shown)"
 }
 
@@ -98,7 +98,7 @@ await_votes() {
 	local i
 
 	for i; do
-		wait_for 30 slowly state "$i" voting
+		wait_for 30 state "$i" voting
 	done
 }
 

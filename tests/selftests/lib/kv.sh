@@ -16,7 +16,7 @@ post() {
 }
 
 is_ready() {
-	post "$1" /readyz || ! pause 0.2
+	post "$1" /readyz
 }
 
 # start_servers HOST...

@@ -278,12 +278,12 @@ network_end() {
 	nodes=()
 }
 
-# ctl I WORD...: run paxosctl at node I
+# ctl I WORD...: run paxosctl at node I. In a subshell, EXEC=exec saves a process.
 ctl() {
 	local i=$1
 
 	shift
-	paxosctl -n "n$i" "$@"
+	${EXEC:-} paxosctl -n "n$i" "$@"
 }
 
 # join NODE "VOTER..." "LEARNER..." [OPTION...]: add the group at that node, with all
@@ -335,9 +335,11 @@ on_terminal() {
 
 # Waiting
 
-# wait_for SECONDS COMMAND...: repeat the command until it succeeds
+# wait_for SECONDS COMMAND...: repeat the command until it succeeds. Each program that the guest
+# starts costs much time, so the pauses grow up to 0.7 s, except just before the limit. A test that
+# measures the wait, or looks for a passing state, sets PROMPT=1 for pauses of 0.1 s.
 wait_for() {
-	local end=$((SECONDS + $1))
+	local end=$((SECONDS + $1)) tenths=0
 
 	shift
 	until "$@" >"$work/awaited" 2>&1; do
@@ -346,7 +348,8 @@ wait_for() {
 			fail "still false after the time limit: $*"
 			return 1
 		fi
-		pause 0.1
+		[[ -z ${PROMPT:-} && $SECONDS -lt $((end - 1)) ]] || tenths=0
+		pause "0.$((tenths < 7 ? ++tenths : 7))"
 	done
 }
 
@@ -390,7 +393,7 @@ value() {
 field() {
 	local text
 
-	text=$(ctl "$1" -j group show "$group") && value "$2" "$text"
+	text=$(EXEC='exec' ctl "$1" -j group show "$group") && value "$2" "$text"
 }
 
 state() {
@@ -418,8 +421,13 @@ propose_file() {
 
 # count NODE COUNTER: sum of this counter over the namespace and its groups
 count() {
-	ctl "$1" -j stats show | grep -oE "\"$2\": *[0-9]+" |
-		awk -F : '{ sum += $2 } END { print sum + 0 }'
+	local text sum=0
+
+	text=$(EXEC='exec' ctl "$1" -j stats show) || return
+	while [[ $text =~ \"$2\":\ *([0-9]+)(.*) ]]; do
+		sum=$((sum + BASH_REMATCH[1])) text=${BASH_REMATCH[2]}
+	done
+	echo "$sum"
 }
 
 # Kernel memory without the page cache, in kB.
@@ -479,7 +487,7 @@ force_leader() {
 leader_at() {
 	local text
 
-	text=$(ctl "$1" -j leader show "${2:-$group}") || return
+	text=$(EXEC='exec' ctl "$1" -j leader show "${2:-$group}") || return
 	value node "$text" || :
 }
 

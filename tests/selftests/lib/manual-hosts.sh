@@ -105,16 +105,11 @@ copy() {
 	done
 }
 
-# slowly COMMAND...: for wait_for, because each program that the guest starts costs much time
-slowly() {
-	"$@" || ! pause 0.4
-}
-
 healthy() {
 	local host
 
 	for host in "${all[@]}"; do
-		wait_for 30 slowly at "$host" paxosctl group health "$group"
+		wait_for 30 at "$host" paxosctl group health "$group"
 	done
 }
 
@@ -136,6 +131,6 @@ all_trimmed() {
 
 trim_log() {
 	fill_log topic filler
-	wait_for 30 slowly all_trimmed
+	wait_for 30 all_trimmed
 	age=trimmed
 }

@@ -28,7 +28,7 @@ begin() {
 	on 1 paxos-kv --set history=20
 	# A position can lag by 0.1 s, so the log must not fill from five eighths in that time.
 	on 1 kv_writer store $((TURN * 5 / 2)) $BYTES $((RATE * 3 / 2)) $((TURN * 5 / 2))
-	wait_for 20 slowly is_trimmed "${nodes[@]}"
+	wait_for 20 is_trimmed "${nodes[@]}"
 	one_leader "${nodes[@]}"
 	role=$1 victim=$leader others=() writers=()
 	[ "$1" = leader ] || victim=$((leader % ${#nodes[@]} + 1))
@@ -79,12 +79,12 @@ turns() {
 
 	goal=$(($(field "${others[0]}" prefix) + $1 * TURN * total / RATE))
 	pause $(($1 * TURN / RATE))
-	wait_for $((30 * STRETCH)) slowly prefix_reached "$victim" $goal
+	wait_for $((30 * STRETCH)) prefix_reached "$victim" $goal
 	had_room
 }
 
 serves() {
-	slowly post "$1" /readyz
+	post "$1" /readyz
 }
 
 keys() {
@@ -120,7 +120,7 @@ replace_disk() {
 	serve "$victim"
 	ctl "$victim" cluster join hosts timeout 120000 &
 	joining=$!
-	wait_for 20 slowly field "$victim" prefix
+	wait_for 20 field "$victim" prefix
 	start_servers "$victim"
 }
 
@@ -130,7 +130,7 @@ returns_at_once() {
 
 	# The victim then needs a state, whatever it keeps of the last one.
 	before=$(field "$victim" prefix)
-	wait_for $((90 * STRETCH)) slowly eval '[ "$(field "$victim" trim)" -gt "$before" ]'
+	wait_for $((90 * STRETCH)) eval '[ "$(field "$victim" trim)" -gt "$before" ]'
 	[ "$role" != leader ] || wait_for 30 takes_lead "$victim"
 	: >"helper.$victim"
 	: >"application.$victim"

@@ -38,13 +38,8 @@ names() {
 	read -r node remedy <<<"$found"
 }
 
-# slowly COMMAND...: for wait_for, because each program that the guest starts costs much time
-slowly() {
-	"$@" || { pause 0.6; false; }
-}
-
 has_fault() {
-	wait_for 25 slowly names "$@"
+	wait_for 25 names "$@"
 }
 
 # works HOST...: wait until each host is healthy
@@ -52,7 +47,7 @@ works() {
 	local i
 
 	for i; do
-		wait_for 40 slowly ctl "$i" group health "$group" || return
+		wait_for 40 ctl "$i" group health "$group" || return
 	done
 }
 
@@ -103,7 +98,7 @@ is_healthy() {
 
 # has_warning HOST ID TEXT: health succeeds with this warning, and the metrics have it too
 has_warning() {
-	wait_for 25 slowly refuses 0 "$3" ctl "$1" group health
+	wait_for 25 refuses 0 "$3" ctl "$1" group health
 	has_metric "$1" "$2" warning
 }
 
