@@ -44,12 +44,14 @@ static void trace_step(const struct paxos_group *group, u64 prefix, u8 state)
  * @low: the pool needs more chunks soon; valid if @refill is set
  * @peers: a log entry has changed the list of members
  * @held: a held datagram is due
+ * @fuller: the log's use has risen into another eighth of its size
  */
 struct step_result {
 	bool refill;
 	bool low;
 	bool peers;
 	bool held;
+	bool fuller;
 };
 
 /*
@@ -95,6 +97,18 @@ void paxos_run_plan_write(struct paxos_group *group)
 		paxos_thread_wake_after(group->writer, at - now);
 }
 
+/* Returns &step_result.fuller. */
+static bool update_eighth(struct paxos_group *group)
+{
+	const u64 last = group->pool.used - !!group->pool.used, size = group->log_size / 8;
+	const u64 before = group->eighth;
+
+	if (last - before < size)
+		return false;
+	group->eighth = last - last % size;
+	return group->eighth > before;
+}
+
 static void step_locked(struct paxos_group *group, struct paxos_event *event,
 			struct paxos_scratch *scratch, struct step_result *result)
 {
@@ -137,6 +151,7 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 	}
 	result->peers = bits & PAXOS_STEP_PEERS;
 	result->held = bits & PAXOS_STEP_HELD;
+	result->fuller = update_eighth(group);
 	result->refill = (bits & PAXOS_STEP_MEMORY) && paxos_pool_wants_worker(&group->pool);
 	result->low = bits & PAXOS_STEP_REFILL;
 	if (group->write_at)
@@ -219,6 +234,7 @@ static bool step_and_unlock(struct paxos_group *group, struct paxos_event *event
 	result.refill = false;
 	result.peers = false;
 	result.held = false;
+	result.fuller = false;
 	paxos_outbox_init(ob);
 	step_locked(group, event, scratch, &result);
 	flush = needs_flush(event, ob);
@@ -228,6 +244,11 @@ static bool step_and_unlock(struct paxos_group *group, struct paxos_event *event
 
 	if (flush)
 		flush_outputs(group);
+	if (unlikely(result.fuller)) {
+		spin_lock(&group->output_lock);
+		paxos_complete_news(&group->use_watchers);
+		spin_unlock(&group->output_lock);
+	}
 	if (ob->lost)
 		paxos_stats_add(group->stats, PAXOS_COUNTER_LOST, ob->lost);
 	paxos_outbox_release(ob);

@@ -17,6 +17,8 @@
 /* A read looks up this many entries each time that it holds the group's lock. */
 #define ENTRIES_AT_ONCE	32
 
+#define WATCHES		(PAXOS_CHANNEL_WATCH | PAXOS_CHANNEL_WATCH_USE)
+
 static int follow_refuse(const char **why, int error, const char *text)
 {
 	*why = text;
@@ -75,8 +77,8 @@ int paxos_follow_state(struct paxos_channel *ch, struct paxos_group *group,
 {
 	bool dead;
 
-	if (s->flags & ~(PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH))
-		return follow_refuse(why, -EINVAL, "invalid flags: expected clear or watch");
+	if (s->flags & ~(PAXOS_CHANNEL_CLEAR | WATCHES) || (s->flags & WATCHES) == WATCHES)
+		return follow_refuse(why, -EINVAL, "invalid flags: expected clear or one watch");
 	spin_lock_bh(&ch->lock);
 	s->state = ch->news ? PAXOS_CHANNEL_NEWS : 0;
 	if (s->flags & PAXOS_CHANNEL_CLEAR)
@@ -85,8 +87,8 @@ int paxos_follow_state(struct paxos_channel *ch, struct paxos_group *group,
 	s->barrier_instance = ch->barrier_instance;
 	spin_unlock_bh(&ch->lock);
 	/* Watch before the state is read, so that no change falls between the two. */
-	if (s->flags & PAXOS_CHANNEL_WATCH)
-		paxos_complete_watch(group, ch);
+	if (s->flags & WATCHES)
+		paxos_complete_watch(group, ch, s->flags & PAXOS_CHANNEL_WATCH_USE);
 	spin_lock_bh(&group->lock);
 	dead = group->dead;
 	if (!dead)

@@ -50,6 +50,7 @@ struct paxos_trimming {
  * @pool: memory for the log
  * @log_size: limit of @pool in bytes, as the operator has set it; the pool has a higher limit
  *	while the journal is read
+ * @eighth: the use of @pool was in the eighth of @log_size that begins above so many bytes
  * @dead: true if the group is being deleted; a dead group runs no more steps, and nothing arms its
  *	timer
  * @armed: time of the next tick in ms, 0 = none
@@ -67,6 +68,7 @@ struct paxos_trimming {
  * @output_lock: held while outboxes or other events of the group are sent, so that they keep their
  *	order; taken with bottom halves off, and never under @lock
  * @watchers: channels that wait for the next change; guarded by @output_lock
+ * @use_watchers: likewise, for those with PAXOS_CHANNEL_WATCH_USE
  * @socket: socket that is bound to @local. Use it in an RCU read section or under the namespace's
  *	mutex. It stays valid for one grace period after the group becomes dead.
  * @other_socket: while this node moves to a new address, it receives at both the old and the new
@@ -106,6 +108,7 @@ struct paxos_group {
 	struct paxos_core core;
 	struct paxos_pool pool;
 	u64 log_size;
+	u64 eighth;
 	bool dead;
 	u64 armed;
 	const char *offline;
@@ -117,6 +120,7 @@ struct paxos_group {
 	struct llist_head outputs;
 	spinlock_t output_lock;	/* orders datagrams and events */
 	struct hlist_head watchers;
+	struct hlist_head use_watchers;
 	struct paxos_socket *socket;
 	struct paxos_socket *other_socket;
 	bool last;

@@ -335,12 +335,14 @@ void paxos_complete_barrier(struct paxos_group *group, const struct paxos_barrie
 }
 
 /* Make the next change of the group news for @ch. Context: process. */
-void paxos_complete_watch(struct paxos_group *group, struct paxos_channel *ch)
+void paxos_complete_watch(struct paxos_group *group, struct paxos_channel *ch, bool use)
 {
 	spin_lock_bh(&group->output_lock);
 	/* A detached channel cannot leave the list, so the list of a dead group is closed. */
-	if (!READ_ONCE(group->dead) && hlist_unhashed(&ch->watch))
-		hlist_add_head(&ch->watch, &group->watchers);
+	if (!READ_ONCE(group->dead)) {
+		hlist_del_init(&ch->watch);
+		hlist_add_head(&ch->watch, use ? &group->use_watchers : &group->watchers);
+	}
 	spin_unlock_bh(&group->output_lock);
 }
 
@@ -357,18 +359,25 @@ void paxos_complete_unwatch(struct paxos_group *group, struct paxos_channel *ch)
  *
  * Context: under the group's output lock.
  */
-void paxos_complete_watchers(struct paxos_group *group)
+void paxos_complete_news(struct hlist_head *watchers)
 {
 	struct paxos_channel *ch;
 	struct hlist_node *next;
 
-	hlist_for_each_entry_safe(ch, next, &group->watchers, watch) {
+	hlist_for_each_entry_safe(ch, next, watchers, watch) {
 		hlist_del_init(&ch->watch);
 		spin_lock(&ch->lock);
 		WRITE_ONCE(ch->news, true);
 		spin_unlock(&ch->lock);
 		channel_wake(ch);
 	}
+}
+
+/* Like paxos_complete_news(), for a change that concerns all watchers. */
+void paxos_complete_watchers(struct paxos_group *group)
+{
+	paxos_complete_news(&group->watchers);
+	paxos_complete_news(&group->use_watchers);
 }
 
 /**

@@ -71,7 +71,7 @@ struct paxos_family {
  * @counted: the counter of &paxos_group.masked that includes this channel, NULL = none
  * @number: index in &paxos_group.channels
  * @rights: PAXOS_CHANNEL_MAY_*, PAXOS_CHANNEL_MASKED
- * @watch: entry in &paxos_group.watchers; guarded by the group's output lock
+ * @watch: entry in one of the group's lists of watchers; guarded by its output lock
  * @wait: processes that wait for completions
  * @rcu: frees the channel after a grace period, because steps look up the channel without a lock
  */
@@ -103,8 +103,9 @@ struct paxos_channel {
 
 void paxos_complete(struct paxos_group *group, struct paxos_submission *first);
 void paxos_complete_barrier(struct paxos_group *group, const struct paxos_barrier *b);
-void paxos_complete_watch(struct paxos_group *group, struct paxos_channel *ch);
+void paxos_complete_watch(struct paxos_group *group, struct paxos_channel *ch, bool use);
 void paxos_complete_unwatch(struct paxos_group *group, struct paxos_channel *ch);
+void paxos_complete_news(struct hlist_head *watchers);
 void paxos_complete_watchers(struct paxos_group *group);
 void paxos_complete_detach(struct paxos_channel *ch);
 void paxos_complete_detach_all(struct paxos_group *group);

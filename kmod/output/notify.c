@@ -164,7 +164,7 @@ static void notify_decided(struct paxos_group *group, const struct paxos_note *n
 	void *head;
 
 	if (!hlist_empty(&group->watchers))
-		paxos_complete_watchers(group);
+		paxos_complete_news(&group->watchers);
 	if (!has_listeners(net, PAXOS_NLGRP_DECIDED))
 		return;
 	skb = paxos_nlmsg_new_event(PAXOS_CMD_DECIDED_NTF, PAXOS_NLMSG_EVENT_SIZE, group, &head);

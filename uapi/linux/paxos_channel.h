@@ -148,6 +148,7 @@ struct paxos_channel_call {
 /* Values of &paxos_channel_status.flags. */
 #define PAXOS_CHANNEL_CLEAR		1	/* clear the news */
 #define PAXOS_CHANNEL_WATCH		2	/* the next change of the group is news */
+#define PAXOS_CHANNEL_WATCH_USE		4	/* likewise, but not each rise of the prefix */
 
 /* Bits of &paxos_channel_status.state. */
 #define PAXOS_CHANNEL_NEWS		1	/* the channel had news before this call */
@@ -157,7 +158,7 @@ struct paxos_channel_call {
 /**
  * struct paxos_channel_status - get the state of the group
  * @call: see &struct paxos_channel_call
- * @flags: PAXOS_CHANNEL_CLEAR, PAXOS_CHANNEL_WATCH; the kernel sets all later fields
+ * @flags: PAXOS_CHANNEL_CLEAR, PAXOS_CHANNEL_WATCH*; the kernel sets all later fields
  * @state: PAXOS_CHANNEL_NEWS, PAXOS_CHANNEL_JOINED, PAXOS_CHANNEL_NEEDS_SNAPSHOT
  * @node: id of this node
  * @recoveries: how often the group was recovered
@@ -174,8 +175,12 @@ struct paxos_channel_call {
  * @barrier_instance: a read behind these barriers must first apply the log up to this instance
  *
  * A barrier that is reached is news. After a call with PAXOS_CHANNEL_WATCH, so is the next rise of
- * the prefix, event group-ntf, or change of the leader or the members. To follow the log, set both
- * flags, read the entries up to @prefix, and then wait in poll().
+ * the prefix, event group-ntf, or change of the leader or the members. To follow the log, clear and
+ * watch, read the entries up to @prefix, and then wait in poll().
+ *
+ * PAXOS_CHANNEL_WATCH_USE is for a program that trims. In place of a rise of the prefix, it is news
+ * when @log_used rises above a multiple of @log_size / 8. The two flags exclude each other, and the
+ * later call counts. Release 0.4 fails with EINVAL.
  */
 struct paxos_channel_status {
 	struct paxos_channel_call call;

@@ -180,7 +180,9 @@ static void refusals(void)
 	expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_STATUS, &s[0].call));
 	s[1].keep = 1;
 	expect(paxosnl_channel_call(reader, PAXOS_CHANNEL_STATUS, &s[0].call) == -E2BIG);
-	s[0] = (struct paxos_channel_status){ .call.size = sizeof(s[0]), .flags = 4 };
+	s[0] = (struct paxos_channel_status){ .call.size = sizeof(s[0]), .flags = 8 };
+	expect(paxosnl_channel_call(reader, PAXOS_CHANNEL_STATUS, &s[0].call) == -EINVAL);
+	s[0].flags = PAXOS_CHANNEL_WATCH | PAXOS_CHANNEL_WATCH_USE;
 	expect(paxosnl_channel_call(reader, PAXOS_CHANNEL_STATUS, &s[0].call) == -EINVAL);
 }
 
@@ -198,6 +200,24 @@ static void news(void)
 	decide(1);
 	expect(!polled(0));
 	expect(!(status(PAXOS_CHANNEL_WATCH).state & PAXOS_CHANNEL_NEWS));
+}
+
+/* Needs a group of one, whose log nothing trims. */
+static void use(void)
+{
+	const uint64_t eighth = status(PAXOS_CHANNEL_WATCH).log_size / 8;
+	uint64_t mark, last = decide(1);
+	int i;
+
+	for (i = 0; i < 4; i++) {
+		mark = status(PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH_USE).log_used + eighth - 1;
+		while (status(0).log_used <= mark - mark % eighth && !wrong) {
+			expect(!polled(0));
+			last = decide(4096);
+		}
+		expect(polled(0) == POLLIN);
+		expect(i != 2 || !paxosnl_group_trim(nl, group, last, true));
+	}
 }
 
 /* Needs a leader. */
@@ -514,6 +534,7 @@ int main(int argc, char **argv)
 		{ "turn-gone", turn_gone },
 		{ "turn-refusals", turn_refusals },
 		{ "turn-waits", turn_waits },
+		{ "use", use },
 	};
 	size_t i;
 

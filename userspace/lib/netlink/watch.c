@@ -126,6 +126,15 @@ bool watch_arm(struct paxosnl *nl)
 	       !(s.state & PAXOS_CHANNEL_NEWS);
 }
 
+/* Like watch_arm(), but values wake the caller only as they fill the log, if the module can. */
+bool watch_arm_use(struct paxosnl *nl)
+{
+	const uint32_t flags = PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH_USE;
+	struct paxos_channel_status s;
+
+	return nl->watch && (!watch_status(nl, flags, &s) || watch_arm(nl));
+}
+
 /* Let the next watch_group() use a status that the caller has just got. NULL ends the offer. */
 void watch_offer(struct paxosnl *nl, const struct paxos_channel_status *status)
 {

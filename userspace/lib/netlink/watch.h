@@ -16,6 +16,7 @@ int watch_fd(const struct paxosnl *nl);
 bool watch_has_ended(const struct paxosnl *nl);
 int watch_status(struct paxosnl *nl, uint32_t flags, struct paxos_channel_status *status);
 bool watch_arm(struct paxosnl *nl);
+bool watch_arm_use(struct paxosnl *nl);
 void watch_offer(struct paxosnl *nl, const struct paxos_channel_status *status);
 bool watch_can_turn(const struct paxosnl *nl);
 int watch_turn(struct paxosnl *nl, struct paxos_channel_turn *t);

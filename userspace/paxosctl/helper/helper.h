@@ -40,7 +40,6 @@ struct helper {
 	struct start start;
 	uint64_t copied;		/* last snapshot that was fetched, carried or found */
 	uint64_t registered;		/* last state that application_register() has dealt with */
-	uint64_t used;			/* the group's log_used before the last sleep */
 	uint64_t limit;			/* the policy let this instance go in the last round */
 	uint64_t carried;		/* the last position that was to be carried, not passed */
 	uint64_t trimmed_at;

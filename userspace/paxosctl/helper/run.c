@@ -6,7 +6,7 @@
  *
  * The helper does most of its work in rounds, one round each second. The log is called crowded if
  * it is more than five eighths full. For a crowded log, the helper also trims and fetches snapshots
- * between rounds. It polls a group that changes, and sleeps until the next change of any other.
+ * between rounds. The kernel wakes it whenever the log has filled another eighth.
  */
 #include <errno.h>
 #include <poll.h>
@@ -36,40 +36,28 @@
 #define IDLE_MIN	2000
 #define IDLE_DEFAULT	600000
 
-#define BURST_RATE	(256 * 1024)	/* bytes a ms that a log may suddenly grow by */
 #define DIRECTORY_GONE	(-1)	/* not an exit code */
 
-/* Get the ms until the next check. A log that grows slowly has time until a burst could fill it. */
-static int helper_interval(const struct helper *h)
-{
-	const struct paxosnl_group *g = &h->st.group;
-
-	if (g->trim_policy == PAXOS_TRIM_MANUAL || !rebuild_sees_writes(&h->machine, now_ms()))
-		return LOOK_IDLE;
-	if (helper_is_crowded(h) || g->log_used > h->used + g->log_size / 64)
-		return LOOK_BUSY;
-	return (int)MAX(LOOK_BUSY,
-			MIN((g->log_size / 4 * 3 - g->log_used) / BURST_RATE, LOOK_IDLE));
-}
-
 /*
- * @quiet is the result of watch_arm() before the last check. No event tells of a new snapshot, here
- * or at a member, so a helper that may be waiting for one polls.
+ * @armed is the result of watch_arm_use() before the last check. No event tells of a new snapshot,
+ * here or at a member, so a helper that may be waiting for one polls.
  */
-static void helper_sleep(struct helper *h, bool quiet, uint64_t round_at)
+static void helper_sleep(struct helper *h, bool armed, uint64_t round_at)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	const uint64_t now = now_ms(), left = MAX(h->machine.wake_at, now) - now;
-	const int events = h->child.shared && !h->child.listens ? h->child.events : -1;
-	const bool waits = h->machine.status.phase > PHASE_PASSED ||
-			   (g->trim_policy != PAXOS_TRIM_MANUAL && helper_is_crowded(h));
+	const bool polls = g->trim_policy != PAXOS_TRIM_MANUAL && (!armed || helper_is_crowded(h));
+	const bool busy = polls && rebuild_sees_writes(&h->machine, now);
+	const uint64_t look = busy ? LOOK_BUSY : LOOK_IDLE;
+	struct pollfd fds[] = {
+		{ armed ? watch_fd(h->st.nl) : -1, POLLIN },
+		{ h->child.shared && !h->child.listens ? h->child.events : -1, POLLIN },
+	};
 
-	if (quiet && !waits && round_at > now)
-		stop_wait(watch_fd(h->st.nl), (int)(round_at - now));
+	if (armed && !polls && h->machine.status.phase <= PHASE_PASSED && round_at > now)
+		stop_wait(fds[0].fd, (int)(round_at - now));
 	else
-		poll(&(struct pollfd){ events, POLLIN }, 1,
-		     (int)MIN(g->has_identity ? left : ROUND, (uint64_t)helper_interval(h)));
-	h->used = g->log_used;
+		poll(fds, ARRAY_SIZE(fds), (int)MIN(g->has_identity ? left : ROUND, look));
 }
 
 static int helper_loop(struct helper *h, pid_t listener, int lock)
@@ -78,7 +66,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 	uint64_t round_at = 0;
 	struct stat file;
 	struct snapshot s;
-	bool round, quiet;
+	bool round, armed;
 
 	/* Nothing can replace such a snapshot, so the helper could neither trim nor fetch. */
 	if (store_find(&h->st, &s) == -EPROTONOSUPPORT) {
@@ -91,7 +79,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 	while (!stop_asked()) {
 		/* The listener has its own process by now, which must not inherit the channel. */
 		watch_keep(h->st.nl, h->st.name);
-		quiet = watch_arm(h->st.nl);
+		armed = watch_arm_use(h->st.nl);
 		if (store_update(&h->st))
 			return fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
 		round = g->has_identity && now_ms() >= round_at;
@@ -116,7 +104,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 			helper_step(h, round);
 		if (!h->child.shared || h->child.listens)
 			progress_catch_up(h->ctl, h->st.name, g->node);
-		helper_sleep(h, quiet, round_at);
+		helper_sleep(h, armed, round_at);
 	}
 	return EXIT_DONE;
 }
