@@ -157,6 +157,12 @@ static int begin_request(const struct paxos_genl_ops *ops, struct sk_buff *skb,
 static void end_request(const struct paxos_genl_ops *ops, struct sk_buff *skb,
 			struct genl_info *info)
 {
+	const bool takes_key = ops->cmd == PAXOS_CMD_GROUP_NEW || ops->cmd == PAXOS_CMD_GROUP_SET;
+	struct nlattr *key = takes_key ? info->attrs[PAXOS_A_GROUP_KEY] : NULL;
+
+	/* Netlink frees the request without clearing it. */
+	if (key)
+		memzero_explicit(nla_data(key), nla_len(key));
 	if (info->user_ptr[0])
 		paxos_group_put(info->user_ptr[0]);
 }

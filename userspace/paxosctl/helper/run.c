@@ -11,7 +11,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
-#include <sodium.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/param.h>
@@ -155,7 +154,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	ctl->print.oneline = true;
 	signal(SIGPIPE, SIG_IGN);
 	holdings_share();
-	listener = sodium_init() < 0 ? -EIO : tcp_listen(name, answer_member);
+	listener = tcp_listen(name, answer_member);
 	stop_on_signals();
 	rc = listener < 0 ? fail("cannot serve the members: %s", strerror(-listener)) :
 			    confine_to_store(h.st.dir) ? : helper_loop(&h, listener, lock);
