@@ -15,6 +15,7 @@ DESTDIR :=
 CPUS :=
 RUNS :=
 ALSO :=
+MAIN :=
 export COMMAND :=
 
 ktap = set -o pipefail; $(1) | scripts/ktap
@@ -96,7 +97,7 @@ readme:
 	@$(call ktap,tests/readme/start)
 
 #: make check-all run the tests, and print the totals; it leaves out soak, coverage, repeat, demo,
-#:                new inputs of fuzz, the kv tests costs and scale, and all of bench but SHORT=1;
+#:                new inputs of fuzz, the kv test scale, and all of bench but SHORT=1 and MAIN=1;
 #:                PARTS="style unit" selects some; it skips what has passed with the same inputs,
 #:                unless RECORD=no
 .PHONY: check-all
@@ -168,8 +169,8 @@ lintian:
 #: make bench     count the CPU instructions for each decided value, in paxos.ko and other systems;
 #:                T="PREFIX ..." selects some, T='NAME$' one; NODES="3 5" BYTES="64 1024"
 #:                OUTSTANDING="1 8 64 256" and COUNT=N set the sizes, MTU=9000 the links and
-#:                CPU=avx2 the CPU; SHORT=1 takes half a minute; PROFILE=N prints the N functions
-#:                that run the most instructions
+#:                CPU=avx2 the CPU; SHORT=1 takes half a minute; MAIN=1 has the README's rows and
+#:                the main costs; PROFILE=N prints the N functions that run the most instructions
 .PHONY: bench
 bench:
 	@$(call ktap,NODES="$(NODES)" BYTES="$(BYTES)" OUTSTANDING="$(OUTSTANDING)" COUNT="$(COUNT)" \
