@@ -70,15 +70,20 @@ static void fill_roster(const struct paxos_core *core, struct paxos_channel_rost
 		r->recovery[i] = i < core->descent.jumps ? core->descent.jump[i].next : 0;
 }
 
-/* @roster may be NULL. */
+int paxos_follow_check_flags(u32 flags, const char **why)
+{
+	if (flags & ~(PAXOS_CHANNEL_CLEAR | WATCHES) || (flags & WATCHES) == WATCHES)
+		return follow_refuse(why, -EINVAL, "invalid flags: expected clear or one watch");
+	return 0;
+}
+
+/* The caller has checked the flags. @roster may be NULL. */
 int paxos_follow_state(struct paxos_channel *ch, struct paxos_group *group,
 		       struct paxos_channel_status *s, struct paxos_channel_roster *roster,
 		       const char **why)
 {
 	bool dead;
 
-	if (s->flags & ~(PAXOS_CHANNEL_CLEAR | WATCHES) || (s->flags & WATCHES) == WATCHES)
-		return follow_refuse(why, -EINVAL, "invalid flags: expected clear or one watch");
 	spin_lock_bh(&ch->lock);
 	s->state = ch->news ? PAXOS_CHANNEL_NEWS : 0;
 	if (s->flags & PAXOS_CHANNEL_CLEAR)
@@ -102,7 +107,8 @@ int paxos_follow_state(struct paxos_channel *ch, struct paxos_group *group,
 int paxos_follow_status(struct paxos_channel *ch, struct paxos_group *group,
 			union paxos_follow_call *call, const char **why)
 {
-	return paxos_follow_state(ch, group, &call->status, NULL, why);
+	return paxos_follow_check_flags(call->status.flags, why) ? :
+	       paxos_follow_state(ch, group, &call->status, NULL, why);
 }
 
 int paxos_follow_roster(struct paxos_channel *ch, struct paxos_group *group,

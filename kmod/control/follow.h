@@ -39,6 +39,7 @@ int paxos_follow_skim(struct paxos_channel *ch, struct paxos_group *group,
 		      union paxos_follow_call *call, const char **why);
 int paxos_follow_barrier(struct paxos_channel *ch, struct paxos_group *group,
 			 union paxos_follow_call *call, const char **why);
+int paxos_follow_check_flags(u32 flags, const char **why);
 int paxos_follow_state(struct paxos_channel *ch, struct paxos_group *group,
 		       struct paxos_channel_status *s, struct paxos_channel_roster *roster,
 		       const char **why);

@@ -135,7 +135,7 @@ static int check_turn(const struct paxos_channel *ch, const struct paxos_channel
 	if (t->parts & ~PARTS || (t->parts & PAXOS_TURN_READ && !(t->parts & PAXOS_TURN_STATUS)))
 		return -EINVAL;
 	*why = "min_done must be 0: set the timeout of the turn";
-	return t->enter.min_done ? -EINVAL : 0;
+	return t->enter.min_done ? -EINVAL : paxos_follow_check_flags(t->status.flags, why);
 }
 
 static int run_turn(struct paxos_channel *ch, struct paxos_channel_turn *t, const char **why)

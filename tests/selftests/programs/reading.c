@@ -446,6 +446,7 @@ static void turn_refusals(void)
 	TURN_REFUSED(fd, EINVAL, "parts", t.parts |= 16);
 	TURN_REFUSED(fd, EINVAL, "parts", t.parts &= ~PAXOS_TURN_STATUS);
 	TURN_REFUSED(fd, EINVAL, "min_done", t.enter.min_done = 1);
+	TURN_REFUSED(fd, EINVAL, "flags", t.status.flags = 8);
 	TURN_REFUSED(fd, EBADF, "writer", t.writer = -1);
 	TURN_REFUSED(fd, EBADF, "writer", t.writer = STDOUT_FILENO);
 	expect(turn_on(fd, NULL) == EFAULT);
@@ -469,10 +470,6 @@ static void turn_refusals(void)
 	t.read.entries = 0;
 	part_fails(&t, PAXOS_TURN_READ, EFAULT, "entries");
 	expect(t.enter.n_runs == 1 && turn_run.instance == before + 2);
-	t = make_turn(1);
-	t.status.flags = 4;
-	part_fails(&t, PAXOS_TURN_STATUS | PAXOS_TURN_READ, EINVAL, "flags");
-	expect(t.enter.n_runs == 1 && turn_run.instance == before + 3);
 }
 
 static void ignore(int number)
