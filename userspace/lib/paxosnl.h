@@ -213,7 +213,8 @@ int paxosnl_log_fd(struct paxosnl_log *log);
  *
  * This costs less than paxosnl_log_fd(), because the handle needs no set and no timer of its own.
  * Wait for at most paxosnl_log_wait_time(). Call paxosnl_log_run() with a timeout of 0 after such
- * an event, and whenever that time is 0. paxosnl_log_close() removes the descriptors.
+ * an event, and whenever that time is 0. paxosnl_log_close() removes the descriptors, in the
+ * process that has made this call. So a program that becomes a daemon calls it after its fork().
  *
  * Return: PAXOSNL_OK, or PAXOSNL_FAILED with errno set. A handle has only one set: this function
  * and paxosnl_log_fd() fail with EEXIST after each other.

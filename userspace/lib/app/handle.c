@@ -944,7 +944,8 @@ enum paxosnl_status paxosnl_log_set_epoll(struct paxosnl_log *log, int epoll, vo
 
 int paxosnl_log_wait_time(const struct paxosnl_log *log)
 {
-	const uint64_t wake = log->epoll < 0 ? log_wake(log) : log->armed;
+	const uint64_t wake = log->unreported.status ? 0 :
+			      log->epoll < 0 ? log_wake(log) : log->armed;
 	const uint64_t now = wake ? nl_now() : 0;
 
 	return wake > now ? (int)MIN((wake - now - 1) / 1000 + 1, INT_MAX) : 0;
