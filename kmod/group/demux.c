@@ -4,7 +4,7 @@
  * the first socket of a local address and port, so only one member can have one. That is a member
  * which keeps sending: the leader, or one of its voters.
  *
- * Both sockets treat datagrams alike, so nothing depends on which of them gets one.
+ * Both sockets check datagrams alike, so only the cost depends on which of them gets one.
  */
 
 #include <linux/net.h>

@@ -11,7 +11,9 @@
 #include <linux/sizes.h>
 #include <net/paxos_udp.h>
 
+#include "pernet.h"
 #include "socket.h"
+#include "stats.h"
 #include "train.h"
 
 /*
@@ -20,6 +22,7 @@
  */
 #define PERIOD_MS	5
 #define PAUSE_DROPS	(2UL * HZ)
+#define FAILURES_MOST	8	/* that pause doubles at most this often */
 
 /* Without trains, the queue is in use for one period in this time. */
 #define PAUSE_MOST	(HZ / 16UL)
@@ -83,22 +86,39 @@ static void use_queue(struct paxos_socket *socket, bool on)
 	paxos_udp_set_gro(sk, on);
 }
 
+static void note_drops(struct paxos_socket *socket, u32 drops)
+{
+	struct paxos_trains *t = &socket->trains;
+
+	t->pause = PAUSE_DROPS << t->failures;
+	t->failures = min(t->failures + 1, FAILURES_MOST);
+	/* A socket without users may outlast its namespace's counters. */
+	rcu_read_lock();
+	if (rcu_dereference_sk_user_data(socket->demux.sock->sk))
+		paxos_stats_add(socket->home->stats, PAXOS_COUNTER_QUEUE_DROPS, drops);
+	rcu_read_unlock();
+}
+
 static enum hrtimer_restart end_period(struct hrtimer *timer)
 {
 	struct paxos_socket *socket = container_of(timer, struct paxos_socket, trains.timer);
 	struct paxos_trains *t = &socket->trains;
-	const bool dropped = sk_drops_read(socket->demux.sock->sk) != t->drops;
+	const u32 dropped = sk_drops_read(socket->demux.sock->sk) - t->drops;
 
 	t->credit += atomic_xchg(&t->gain, 0) - PERIOD_COST;
 	if (t->credit > 0 && !dropped) {
 		t->credit = min(t->credit, CREDIT_MOST);
 		t->pause = 0;
+		t->failures = 0;
 		hrtimer_forward_now(timer, ms_to_ktime(PERIOD_MS));
 		return HRTIMER_RESTART;
 	}
 	use_queue(socket, false);
 	t->ended_at = jiffies;
-	t->pause = dropped ? PAUSE_DROPS : min(2 * t->pause + 1, PAUSE_MOST);
+	if (dropped)
+		note_drops(socket, dropped);
+	else
+		t->pause = min(2 * t->pause + 1, PAUSE_MOST);
 	atomic_set_release(&t->whole, 0);
 	return HRTIMER_NORESTART;
 }

@@ -17,6 +17,7 @@ struct paxos_socket;
  * @gain: work saved in this period, in units of the queue's cost for one packet
  * @credit: what is left of the gains of earlier periods
  * @drops: the packets that UDP had dropped for the socket when @whole was set
+ * @failures: the periods with drops since the last one that has paid
  * @timer: ends each period while @whole is set
  * @ended_at: the time at which @whole was last cleared, in jiffies
  * @pause: @whole stays clear for this many jiffies after @ended_at
@@ -26,6 +27,7 @@ struct paxos_trains {
 	atomic_t gain;
 	int credit;
 	int drops;
+	int failures;
 	struct hrtimer timer;
 	unsigned long ended_at;
 	unsigned long pause;

@@ -343,6 +343,9 @@ static noinline enum paxos_reason process_train(const struct arrival *train,
 		else
 			count_drop(&a, reason);
 		at += unit;
+		/* On PREEMPT_RT, a submitter may be waiting for this lock. */
+		paxos_scratch_unlock();
+		paxos_scratch_lock();
 	} while (at < train->bytes);
 	return PAXOS_REASON_OK;
 }
