@@ -144,6 +144,8 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 	if (bits & PAXOS_STEP_LIVENESS)
 		paxos_remote_want_liveness(group);
 	trace_step(group, prefix, state);
+	if (unlikely(core->overhead))
+		WRITE_ONCE(group->secret, true);
 	if (ob->n_out) {
 		paxos_core_header(core, &scratch->out_header);
 		scratch->out_header.sequence = group->sequence + 1;

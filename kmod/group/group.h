@@ -51,6 +51,7 @@ struct paxos_trimming {
  * @log_size: limit of @pool in bytes, as the operator has set it; the pool has a higher limit
  *	while the journal is read
  * @eighth: the use of @pool was in the eighth of @log_size that begins above so many bytes
+ * @secret: the group has encrypted at some time, so @pool may hold secret values
  * @dead: true if the group is being deleted; a dead group runs no more steps, and nothing arms its
  *	timer
  * @armed: time of the next tick in ms, 0 = none
@@ -109,6 +110,7 @@ struct paxos_group {
 	struct paxos_pool pool;
 	u64 log_size;
 	u64 eighth;
+	bool secret;
 	bool dead;
 	u64 armed;
 	const char *offline;

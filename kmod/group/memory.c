@@ -44,7 +44,7 @@ static void free_used(const struct paxos_group *group, struct paxos_chunk *chunk
 {
 	struct paxos_chunk *next;
 
-	if (!READ_ONCE(group->core.overhead)) {
+	if (!READ_ONCE(group->secret)) {
 		paxos_slab_free_chunks(chunk);
 		return;
 	}
