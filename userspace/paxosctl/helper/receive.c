@@ -15,15 +15,26 @@
 #include "helper.h"
 #include "netlink/nl.h"
 
-/* The last blocks have taken @took microseconds. Returns true if the helper ends the transfer. */
+/*
+ * The last blocks have taken @took microseconds. Returns true if the helper ends the transfer. The
+ * share may rise during a long pause, because the writes end or the log fills.
+ */
 static bool child_pause(uint64_t took, void *child)
 {
 	const struct child *c = child;
-	const uint32_t share = __atomic_load_n(&c->shared->share, __ATOMIC_RELAXED);
-	const uint64_t us = MIN(took * (100 - share) / share, 1000000 * TCP_SILENT_S / 2);
-	const struct timespec time = { (time_t)(us / 1000000), (long)(us % 1000000) * 1000 };
+	uint64_t slept = 0, total, us;
+	uint32_t share;
 
-	return ppoll(&(struct pollfd){ c->orders, POLLIN }, 1, &time, NULL);
+	do {
+		share = __atomic_load_n(&c->shared->share, __ATOMIC_RELAXED);
+		total = MIN(took * (100 - share) / share, 1000000 * TCP_SILENT_S / 2);
+		us = MIN(total - MIN(total, slept), 1000 * LOOK_IDLE);
+		if (ppoll(&(struct pollfd){ c->orders, POLLIN }, 1,
+			  &(struct timespec){ 0, (long)us * 1000 }, NULL))
+			return true;
+		slept += us;
+	} while (slept < total);
+	return false;
 }
 
 static int child_ask(struct helper *h, const struct paxosnl_member *source, struct snapshot *s)
