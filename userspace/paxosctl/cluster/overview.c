@@ -225,7 +225,7 @@ static const char *explain_silence(int error)
 	case ETIMEDOUT:
 		return "no answer has come in time";
 	case ECONNREFUSED:
-		return "the service does not run, or its TCP port is closed";
+		return "the group or the service is stopped, or its TCP port is closed";
 	case ECONNRESET:
 		return "the service refuses this host's address, key or setting \"encrypt\"";
 	case ENXIO:
