@@ -118,7 +118,8 @@ kunit:
 
 #: make selftest  test whole clusters in QEMU, on the stock kernels; T=PREFIX selects some,
 #:                T='NAME$' one, RUNS=check those of make check, RUNS=rest the others; SEED=1
-#:                determines each run on one CPU; CPUS=2 runs them on two CPUs
+#:                determines each run on one CPU; CPUS=2 runs them on two CPUs; CASE=REGEX selects
+#:                cases, and KERNELS=6.12 kernels
 .PHONY: selftest
 selftest:
 	@$(call ktap,tests/selftests/run $(value T))

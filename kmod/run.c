@@ -25,7 +25,7 @@
 
 static struct workqueue_struct *workqueue;
 
-static void trace_step(const struct paxos_group *group, u64 prefix, u8 state)
+static void account_step(const struct paxos_group *group, u64 prefix, u8 state)
 {
 	const struct paxos_core *core = &group->core;
 
@@ -143,7 +143,7 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		paxos_remote_end_epoch(group->home);
 	if (bits & PAXOS_STEP_LIVENESS)
 		paxos_remote_want_liveness(group);
-	trace_step(group, prefix, state);
+	account_step(group, prefix, state);
 	if (unlikely(core->overhead))
 		WRITE_ONCE(group->secret, true);
 	if (ob->n_out) {

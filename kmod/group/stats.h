@@ -13,7 +13,7 @@
 
 /*
  * The list of counters, each as X(constant, name, description). The counters for each message type
- * and for each drop reason are not in this list.
+ * and drop reason, and for fast rounds, are elsewhere. In collect.c, a prefix selects the metric.
  */
 #define PAXOS_COUNTERS(X)							\
 	X(IN_BYTES, "in-bytes", "bytes of accepted messages")			\
