@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "netlink/nl.h"
+#include "netlink/watch.h"
 #include "trim.h"
 
 #define UNDECIDED	"the last decided instance is lower: instance %" PRIu64
@@ -60,6 +61,8 @@ struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 {
 	struct trim_plan plan = trim_plan(v, NULL, wish);
 	struct trim_members members;
+	struct trim_view view = *v;
+	struct paxosnl_group g;
 	struct survey sv;
 
 	if (plan.action != TRIM_ASK)
@@ -70,13 +73,16 @@ struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 	while (plan.action == TRIM_ASK) {
 		survey_ask(&sv, plan.ask, false);
 		members = plan_members(&sv, v);
-		plan = trim_plan(v, &members, wish);
+		/* The answers are slow beside a transfer, and the log may not last for new ones. */
+		if (!view.filling && !watch_group(st->nl, st->name, &g))
+			view.filling = group_filling(&g);
+		plan = trim_plan(&view, &members, wish);
 	}
 	if (plan.reason < WHY_ALONE)
 		return plan;
 	survey_ask(&sv, sv.asked, true);
 	members = plan_members(&sv, v);
-	return trim_plan(v, &members, wish);
+	return trim_plan(&view, &members, wish);
 }
 
 /* Make the plan's reason the error of the handle, and return that text. @s is the file of @v. */
