@@ -421,13 +421,14 @@ propose_file() {
 
 # count NODE COUNTER: sum of this counter over the namespace and its groups
 count() {
-	local text sum=0
+	local text sum=
 
 	text=$(EXEC='exec' ctl "$1" -j stats show) || return
 	while [[ $text =~ \"$2\":\ *([0-9]+)(.*) ]]; do
 		sum=$((sum + BASH_REMATCH[1])) text=${BASH_REMATCH[2]}
 	done
-	echo "$sum"
+	echo "${sum:-0}"
+	[ -n "$sum" ]
 }
 
 # Kernel memory without the page cache, in kB.
