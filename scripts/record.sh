@@ -10,7 +10,6 @@
 # each run: "fresh" or "recorded", its passes, its CPU seconds, and its name.
 
 records=$cache/passed
-manual_files='^(Documentation/|[A-Z]+\.md$)'
 
 # key_of COMMAND...: print the hash of what the command prints, or nothing if it fails
 key_of() {
