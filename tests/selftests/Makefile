@@ -8,17 +8,20 @@ library := $(top)/build/userspace/libpaxosnl.a
 
 vpath %.c programs $(top)/examples
 programs := $(patsubst %.c,$(O)/%,$(notdir $(wildcard programs/*.c $(top)/examples/*.c)))
-programs := $(filter-out %/reach %/slow-source,$(programs))
+programs := $(filter-out %/enter %/reach %/slow-source,$(programs))
 
 CPPFLAGS := -D_GNU_SOURCE -I$(top)/uapi -I$(top)/userspace/lib
 CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Werror
 
 .PHONY: all
-all: $(programs) $(O)/flushing-shared $(O)/reach.so $(O)/slow-source.so
+all: $(programs) $(O)/enter $(O)/flushing-shared $(O)/reach.so $(O)/slow-source.so
 	cp $^ $(BIN)/
 
 $(programs): %: %.o $(library)
 	gcc -o $@ $^ -lmnl -lsodium
+
+$(O)/enter: $(O)/enter.o
+	gcc -static -o $@ $^
 
 # LD_LIBRARY_PATH gives this one the library of an earlier release.
 $(O)/flushing-shared: $(O)/flushing.o

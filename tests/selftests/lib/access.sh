@@ -46,7 +46,7 @@ allow() {
 
 # as_user NODE COMMAND...: without capabilities, in the node's network namespace
 as_user() {
-	HOME=$home PAXOS_RUN_DIR=$work/run$1 ${EXEC:-} nsenter --net="/run/netns/n$1" \
+	HOME=$home PAXOS_RUN_DIR=$work/run$1 ${EXEC:-} /tmp/bin/enter "/run/netns/n$1" \
 		setpriv --reuid $uid --regid $uid --clear-groups --no-new-privs "${@:2}"
 }
 

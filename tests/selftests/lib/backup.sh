@@ -9,7 +9,7 @@
 # on I COMMAND...: with EXEC=exec, the pid of a background job is that of the command
 on() {
 	PAXOS_CONFIG_DIR=$work/etc.$1 PAXOS_STATE_DIR=$work/disk/$1 PAXOS_RUN_DIR=$work/sockets.$1 \
-		${EXEC:-} nsenter --net="/run/netns/n$1" "${@:2}"
+		${EXEC:-} /tmp/bin/enter "/run/netns/n$1" "${@:2}"
 }
 
 # saved FILE KEY: one field of "backup verify"
