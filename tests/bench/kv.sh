@@ -91,8 +91,10 @@ kv_etcd_row() {
 
 # The runs of paxos-kv are long enough to include commits of the store, and kv-puts also trims.
 
+# The first 4,096 Puts make the keys, and leave nothing to compact. The stores commit once a second,
+# so the run takes four: one commit more or less must not move the result.
 kv-put_run() {
-	kv_row kv-put kv_put 1 "$(count 6000 1)"
+	kv_row kv-put kv_put 1 "$(count 19000 1)"
 }
 
 kv-puts_run() {
