@@ -363,7 +363,9 @@ class Clock:
 
     def __init__(self, group):
         self.file, self.now = pathlib.Path(group.dir.name, "date"), int(time.time())
-        self.prefix = [*preload(group.dir.name, "date.c"), f"DATE={self.file}"]
+        # The servers of the mutants have ASan, which must let this time() come before its own.
+        self.prefix = [*preload(group.dir.name, "date.c"), f"DATE={self.file}",
+                       "ASAN_OPTIONS=verify_asan_link_order=0"]
         self.file.touch()
         self.advance(0)
 
