@@ -463,6 +463,53 @@ static void slow_decision_repeats_only_the_last_submission(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 8 + 2);
 }
 
+/* Node 2 repeats a value, and decides it without the answer. Returns that answer in @msg. */
+static struct cluster *decide_before_answer(struct kunit *test, struct paxos_msg *msg)
+{
+	struct cluster *c = new_led_group(test);
+	const struct paxos_core *core = cluster_core(c, 2);
+	u32 ms;
+
+	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPT);
+	submit_at(c, 2, 1, 10);
+	cluster_settle(c);
+	c->losing |= BIT_ULL(PAXOS_WIRE_SUBMIT);
+	cluster_pass(c, 40);
+	msg->submit.answer = true;
+	msg->submit.ballot = core->submissions.ballot;
+	msg->submit.number = core->submissions.probed;
+	KUNIT_ASSERT_NE(test, msg->submit.number, 0);
+	c->losing = BIT_ULL(PAXOS_WIRE_SUBMIT);
+	for (ms = 0; ms < 200 && !core->log.prefix; ms++)
+		cluster_pass(c, 1);
+	KUNIT_ASSERT_EQ(test, core->log.prefix, 1);
+	return c;
+}
+
+static void answer_that_a_decision_overtakes_shows_no_loss(struct kunit *test)
+{
+	struct paxos_msg answer = { .type = PAXOS_WIRE_SUBMIT };
+	struct cluster *c = decide_before_answer(test, &answer);
+
+	submit_at(c, 2, 1, 20);
+	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 1, &answer), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[1], PAXOS_WIRE_SUBMIT), 0);
+	/* Only one such answer was due, so the next one shows a loss. */
+	cluster_receive(c->node[1], 1, &answer);
+	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[1], PAXOS_WIRE_SUBMIT), 1);
+}
+
+static void same_answer_after_a_timeout_shows_a_loss(struct kunit *test)
+{
+	struct paxos_msg answer = { .type = PAXOS_WIRE_SUBMIT };
+	struct cluster *c = decide_before_answer(test, &answer);
+
+	cluster_pass(c, PAXOS_RETRY_MAX_MS);
+	submit_at(c, 2, 1, 20);
+	cluster_receive(c->node[1], 1, &answer);
+	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[1], PAXOS_WIRE_SUBMIT), 1);
+}
+
 static void repeated_learn_shrinks_the_window_of_the_source(struct kunit *test)
 {
 	struct cluster *c = new_led_group(test);
@@ -573,6 +620,8 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(voter_gets_no_values_while_it_does_not_vote),
 	KUNIT_CASE(gap_in_the_votes_is_repeated_before_the_timeout),
 	KUNIT_CASE(slow_decision_repeats_only_the_last_submission),
+	KUNIT_CASE(answer_that_a_decision_overtakes_shows_no_loss),
+	KUNIT_CASE(same_answer_after_a_timeout_shows_a_loss),
 	KUNIT_CASE(repeated_learn_shrinks_the_window_of_the_source),
 	KUNIT_CASE(fetch_of_some_fragments_shrinks_the_window),
 	KUNIT_CASE(lost_submit_shrinks_the_window),

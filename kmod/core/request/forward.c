@@ -80,6 +80,7 @@ static void begin_route(struct paxos_core *core, u64 ballot, u8 relay)
 	all->next_to_send = all->oldest;
 	all->acked = 0;
 	all->rewound_to = 0;
+	all->overtaken_until = 0;
 	all->probes = false;
 	/*
 	 * If the leader has changed, the submissions get new numbers. The new numbers continue
@@ -403,6 +404,10 @@ enum paxos_reason paxos_client_receive_answer(struct paxos_core *core, u8 from,
 		all->first_unacked = s;
 	if (complete) {
 		all->probed = 0;
+		return PAXOS_REASON_OK;
+	}
+	if (!msg->submit.full && number == all->overtaken && core->now < all->overtaken_until) {
+		all->overtaken_until = 0;
 		return PAXOS_REASON_OK;
 	}
 	if (!msg->submit.full && !shows_loss(core, from, number))

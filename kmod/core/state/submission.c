@@ -300,8 +300,13 @@ void paxos_submission_delivered(struct paxos_core *core, u64 first, u64 upto,
 		take_out(core, link, ob);
 		any = true;
 	}
-	if (any)
-		paxos_submission_retry_soon(core);
+	if (!any)
+		return;
+	if (all->probed) {
+		all->overtaken = all->probed;
+		all->overtaken_until = core->now + all->retry_ms / 2;
+	}
+	paxos_submission_retry_soon(core);
 }
 
 /**

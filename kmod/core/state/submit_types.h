@@ -70,6 +70,9 @@ struct paxos_submission {
  * @rewound_at: time of that retransmission
  * @probed: after a timeout this node repeats only its last value. This is the number that the
  *	answer has if nothing was lost, 0 = no such answer is due.
+ * @overtaken: the last @probed that a decision has ended. A follower can decide a value before the
+ *	leader does, so the answer may still be on its way.
+ * @overtaken_until: that answer is expected before this time. None comes if the value was lost.
  * @fetched: id of the long value whose missing fragments the receiver has asked for since the last
  *	retransmission, all zero = none
  * @probes: that value has yet to be repeated
@@ -99,6 +102,8 @@ struct paxos_submissions {
 	u64 rewound_to;
 	u64 rewound_at;
 	u64 probed;
+	u64 overtaken;
+	u64 overtaken_until;
 	struct paxos_vid fetched;
 	bool probes;
 	u64 after;
