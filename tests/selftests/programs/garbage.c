@@ -529,6 +529,7 @@ int main(int argc, char **argv)
 		 */
 		usleep(pause);
 	} while (more);
+	took = now_us() - start;
 	printf("%lu datagrams to each of %d nodes in %llu us\n", count, n,
 	       (unsigned long long)took);
 	return 0;
