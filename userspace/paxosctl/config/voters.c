@@ -257,6 +257,11 @@ static int change_run(struct change *c)
 		c->base = group.membership;
 		error = c->node ? paxosnl_member_role(c->events, c->group, c->node, c->role) :
 				  paxosnl_group_fast(c->events, c->group, c->fast);
+		/* An earlier command has removed the node, but a quorum may not know that yet. */
+		if (error == -ENOENT && c->node && !c->role) {
+			c->instance = group.membership;
+			goto decided;
+		}
 		if (error && change_is_done(c, &group, error))
 			return EXIT_DONE;
 		if (error && (!change_may_retry(error) || now_ms() >= c->end))
@@ -276,6 +281,7 @@ static int change_run(struct change *c)
 		/* Instance 0 means that the kernel does not know whether the change is decided. */
 		if (c->submitted || !c->instance)
 			return change_unknown(c);
+decided:
 		do {
 			if (now_ms() >= c->end)
 				return change_unknown(c);
