@@ -17,7 +17,7 @@ import ktap
 from gateway import Gateway, Refused
 from ktap import wait_for
 from rpc import Rpc, methods
-from servers import Group, ask, events, is_silent, refuses
+from servers import Group, ask, events, is_silent, preload, refuses
 
 ALL = {"key": b"\0", "range_end": b"\0"}
 COMPACTED = "etcdserver: mvcc: required revision has been compacted"
@@ -79,6 +79,7 @@ def e2_txn_is_checked_whole_and_sees_itself():
         assert not agree(group)
         answer = group[2].call("Txn", success=[put(b"a", b"1"), {"request_range": ALL}])
         assert answer["responses"][1]["response_range"]["kvs"] == [agree(group)[b"a"]]
+        assert revision(answer["responses"][1]["response_range"]) == revision(answer)
 
 
 def e3_quota_is_the_same_on_each_host():
@@ -132,6 +133,10 @@ def e4_read_shares_no_earlier_barrier():
     """The server finds the answer to an old barrier and a new read at the same moment."""
     with Group() as group, concurrent.futures.ThreadPoolExecutor() as pool:
         server = group[2]
+        server.stop()
+        server.launch(prefix=[*preload(group.dir.name, "restart.c"),
+                              "ASAN_OPTIONS=verify_asan_link_order=0"])
+        wait_for(server.is_ready)
         group.depose(2)
         group.cut(2)
         early = pool.submit(ask, server, "Range", key=b"a")
