@@ -1126,6 +1126,10 @@ static void batch_of_a_member_with_any_id_survives(struct kunit *test)
 
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
 		b->core->seen[i].batch = 100 + i;
+		b->core->seen_nodes = (u8)(i + 1);
+		write_once(b, 0);
+		KUNIT_ASSERT_EQ(test, crash(b), 0);
+		/* The restored node writes the number again. */
 		write_once(b, 0);
 		KUNIT_ASSERT_EQ(test, crash(b), 0);
 		KUNIT_EXPECT_EQ(test, b->core->seen[i].batch, 100 + i);

@@ -211,24 +211,12 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 	}
 }
 
-/* Get a bound for the node ids in core->seen. Most groups use only the first few of them. */
-static u8 seen_nodes(const struct paxos_core *core)
-{
-	const struct paxos_seen *end = core->seen + PAXOS_NODE_MAX;
-
-	static_assert(PAXOS_NODE_MAX % 4 == 0, "four at a time");
-	while (end > core->seen && !(end[-1].batch | end[-2].batch | end[-3].batch | end[-4].batch))
-		end -= 4;
-	return (u8)(end - core->seen);
-}
-
 static void put_members(struct paxos_journal *j, const struct paxos_core *core,
 			struct paxos_journal_node *node)
 {
-	const u8 nodes = seen_nodes(core);
 	u8 i;
 
-	for (i = 0; i < nodes; i++) {
+	for (i = 0; i < core->seen_nodes; i++) {
 		struct paxos_journal_member w __uninitialized;
 
 		if (!core->seen[i].batch)

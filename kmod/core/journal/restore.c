@@ -158,6 +158,7 @@ static void restore_members(const struct paxos_restore *r, struct paxos_core *co
 		seen = &core->seen[w.member.node - 1];
 		memcpy(seen->incarnation, w.member.incarnation, PAXOS_ID_BYTES);
 		seen->batch = be64_to_cpu(w.batch);
+		core->seen_nodes = max(core->seen_nodes, w.member.node);
 	}
 }
 

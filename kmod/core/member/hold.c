@@ -77,6 +77,7 @@ static void record_batch(struct paxos_core *core, const struct paxos_header *hea
 		return;
 	memcpy(seen->incarnation, header->incarnation, PAXOS_ID_BYTES);
 	seen->batch = batch;
+	core->seen_nodes = max(core->seen_nodes, header->sender);
 	core->sightings++;
 }
 
