@@ -14,8 +14,8 @@
 #include "demux.h"
 
 /*
- * A member keeps the socket until no sample has come from it for this time. Against a sender of
- * long datagrams only long samples count, because only this socket receives trains whole.
+ * A member keeps the socket until no sample has come from it for this time. Against another
+ * sender, only samples of at least that sender's rank count.
  */
 #define KEEP	HZ
 
@@ -84,10 +84,11 @@ void paxos_demux_open(struct paxos_demux *demux, struct socket **sock,
 {
 	struct sock *first = (*sock)->sk;
 	struct socket *second;
+	unsigned int i;
 
 	spin_lock_init(&demux->lock);
-	demux->seen_at = jiffies - KEEP - 1;
-	demux->long_at = demux->seen_at;
+	for (i = 0; i < PAXOS_DEMUX_RANKS; i++)
+		demux->seen_at[i] = jiffies - KEEP - 1;
 	INIT_WORK(&demux->connect, connect_peer);
 	if (sock_create_kern(sock_net(first), local->family, SOCK_DGRAM, 0, &second))
 		return;
@@ -105,23 +106,23 @@ void paxos_demux_open(struct paxos_demux *demux, struct socket **sock,
  * Note that a datagram with a valid tag has come from @from. Returns true if that member has the
  * socket, or is about to get it. Context: bottom halves off.
  */
-bool paxos_demux_sample(struct paxos_demux *demux, const struct paxos_addr *from, bool is_long)
+bool paxos_demux_sample(struct paxos_demux *demux, const struct paxos_addr *from,
+			enum paxos_demux_rank rank)
 {
+	unsigned int i;
 	bool holds;
 
 	if (!demux->sock)
 		return false;
 	spin_lock(&demux->lock);
 	holds = paxos_addr_equal(&demux->peer, from);
-	if (!holds && jiffies - (is_long ? demux->long_at : demux->seen_at) > KEEP) {
+	if (!holds && jiffies - demux->seen_at[rank] > KEEP) {
 		demux->peer = *from;
 		schedule_work(&demux->connect);
 		holds = true;
 	}
-	if (holds)
-		demux->seen_at = jiffies;
-	if (holds && is_long)
-		demux->long_at = jiffies;
+	for (i = 0; holds && i <= rank; i++)
+		demux->seen_at[i] = jiffies;
 	spin_unlock(&demux->lock);
 	return holds;
 }

@@ -13,27 +13,35 @@ struct socket;
 /* One of this many datagrams of a member is passed to paxos_demux_sample(). */
 #define PAXOS_DEMUX_SAMPLE	64
 
+/* The rank of a sample. A sender with a higher rank has precedence. */
+enum paxos_demux_rank {
+	PAXOS_DEMUX_IDLE,	/* a HELLO, which each member sends */
+	PAXOS_DEMUX_BUSY,
+	PAXOS_DEMUX_LONG,	/* only the connected socket receives trains whole */
+	PAXOS_DEMUX_RANKS,
+};
+
 /**
  * struct paxos_demux - a second socket at the address of a &struct paxos_socket
  * @sock: the socket, NULL = none
  * @lock: guards the fields below; taken with bottom halves off
  * @peer: address to which @sock is connected, or is about to be; family 0 = none
- * @seen_at: time of the last sample from @peer, in jiffies
- * @long_at: likewise for the last long one
+ * @seen_at: for each rank, the time of the last sample from @peer with at least that rank, in
+ *	jiffies
  * @connect: connects @sock to @peer
  */
 struct paxos_demux {
 	struct socket *sock;
 	spinlock_t lock;	/* guards the fields below */
 	struct paxos_addr peer;
-	unsigned long seen_at;
-	unsigned long long_at;
+	unsigned long seen_at[PAXOS_DEMUX_RANKS];
 	struct work_struct connect;
 };
 
 void paxos_demux_open(struct paxos_demux *demux, struct socket **sock,
 		      const struct paxos_addr *local);
-bool paxos_demux_sample(struct paxos_demux *demux, const struct paxos_addr *from, bool is_long);
+bool paxos_demux_sample(struct paxos_demux *demux, const struct paxos_addr *from,
+			enum paxos_demux_rank rank);
 void paxos_demux_close(struct paxos_demux *demux);
 
 #endif

@@ -130,11 +130,15 @@ static void note_twin(struct arrival *a, struct paxos_peer_link *link)
 }
 
 static noinline void note_sample(struct paxos_socket *socket, const struct paxos_addr *from,
-				 u32 bytes)
+				 const u8 *data, u32 bytes)
 {
-	const bool is_long = bytes >= PAXOS_TRAIN_LEAST;
+	enum paxos_demux_rank rank = PAXOS_DEMUX_BUSY;
 
-	if (paxos_demux_sample(&socket->demux, from, is_long) && is_long)
+	if (bytes >= PAXOS_TRAIN_LEAST)
+		rank = PAXOS_DEMUX_LONG;
+	else if (data[offsetof(struct paxos_wire_header, type)] == PAXOS_WIRE_HELLO)
+		rank = PAXOS_DEMUX_IDLE;
+	if (paxos_demux_sample(&socket->demux, from, rank) && rank == PAXOS_DEMUX_LONG)
 		paxos_trains_expect(socket);
 }
 
@@ -191,7 +195,7 @@ static enum paxos_reason authenticate(struct arrival *a, struct paxos_socket *so
 	 */
 	if (a->data[sizeof(struct paxos_wire_header) - 1] % PAXOS_DEMUX_SAMPLE == 0 &&
 	    paxos_keyring_sends(&group->core.keys)->id)
-		note_sample(socket, &link->addr, a->bytes);
+		note_sample(socket, &link->addr, a->data, a->bytes);
 	return reason;
 }
 
