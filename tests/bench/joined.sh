@@ -120,7 +120,7 @@ joined_process_memory() {
 joined-idle_run() {
 	local running own rc=0
 
-	joined_prepare && joined_start && sleep 15 && idle 3 1 30 >/tmp/run &&
+	joined_prepare && joined_start && sleep 3 && idle 3 1 30 >/tmp/run &&
 		running=$(memory) && own=$(joined_process_memory) &&
 		joined_host 1 paxosctl -n n1 group health g1 >&2 && joined_halt &&
 		jq -c --argjson all $((running - $(memory))) --argjson own "$own" \
