@@ -116,11 +116,12 @@ joined_process_memory() {
 }
 
 # No application runs. The service looks more often in the seconds after a change, so wait for their
-# end. The 30 s include three checks of the health. The disks take memory until the end.
+# end. The service rounds the end of its pause up to a whole second, so it checks the health every
+# 11 s, and any 33 s include three checks of each host. The disks take memory until the end.
 joined-idle_run() {
 	local running own rc=0
 
-	joined_prepare && joined_start && sleep 3 && idle 3 1 30 >/tmp/run &&
+	joined_prepare && joined_start && sleep 3 && idle 3 1 33 >/tmp/run &&
 		running=$(memory) && own=$(joined_process_memory) &&
 		joined_host 1 paxosctl -n n1 group health g1 >&2 && joined_halt &&
 		jq -c --argjson all $((running - $(memory))) --argjson own "$own" \
