@@ -115,13 +115,16 @@ joined_process_memory() {
 	done 2>/dev/null | awk '/^Pss_Anon:/ { sum += $2 } END { print sum * 1024 }'
 }
 
-# No application runs. The service looks more often in the seconds after a change, so wait for their
-# end. The service rounds the end of its pause up to a whole second, so it checks the health every
-# 11 s, and any 33 s include three checks of each host. The disks take memory until the end.
+# No application runs. In the first minute, the helpers ask each other for one, and the kernel
+# writes the new files back, so wait for its end. The helpers ask again every five minutes. The row
+# leaves that out, and it would add less than 1 %.
+#
+# The service rounds the end of its pause up to a whole second, so it checks the health every 11 s,
+# and any 33 s include three checks of each host. The disks take memory until the end.
 joined-idle_run() {
 	local running own rc=0
 
-	joined_prepare && joined_start && sleep 3 && idle 3 1 33 >/tmp/run &&
+	joined_prepare && joined_start && sleep 60 && idle 3 1 33 >/tmp/run &&
 		running=$(memory) && own=$(joined_process_memory) &&
 		joined_host 1 paxosctl -n n1 group health g1 >&2 && joined_halt &&
 		jq -c --argjson all $((running - $(memory))) --argjson own "$own" \
