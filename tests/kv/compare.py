@@ -279,7 +279,12 @@ class Comparison:
         return answers
 
     def create_watch(self, fields, mirror=False):
-        answers = []
+        answers, streams = [], []
+        if mirror:
+            # etcd brings all late watches up to date every 100 ms. The mirror must be older than
+            # its twin, or it could still be behind after settle(), and a compaction would end it.
+            streams = [side.gateway.watch(lambda line: line, **fields) for side in self.sides]
+            self.same("JSON Watch", fields, *(scrub(stream.next()) for stream in streams))
         for side in self.sides:
             side.stream.send(create_request=fields)
             answers.append(side.read_until(lambda answer: "created" in answer))
@@ -289,6 +294,8 @@ class Comparison:
         used = set(used_options(methods()["Watch"][1](create_request=fields)))
         if "canceled" in answers[0]:
             self.seen["gRPC"].add(answers[0]["cancel_reason"])
+            for stream in streams:
+                stream.close()
             return
         self.count["successes"] += 1
         self.seen["gRPC"] |= used
@@ -307,8 +314,6 @@ class Comparison:
             self.seen["JSON"] |= used
             told = self.sides[0].told[number]
             begin = max(i for i, item in enumerate(told) if "created" in item)
-            streams = [side.gateway.watch(lambda line: line, **fields) for side in self.sides]
-            self.same("JSON Watch", fields, *(scrub(stream.next()) for stream in streams))
             self.mirrors.append((fields, number, begin + 1, streams, ([], [])))
 
     def cancel_watch(self):
@@ -333,9 +338,15 @@ class Comparison:
             due = self.sides[0].told[number][begin:]
             # A later watch may have taken the id of a compacted one.
             due = due[:1] if due and "canceled" in due[0] else due
-            for stream, items in zip(streams, told):
+            for name, stream, items in zip(("etcd", "the other"), streams, told):
                 while len(items) < len(due):
-                    line = scrub(stream.next())
+                    try:
+                        line = scrub(stream.next())
+                    except queue.Empty:
+                        ktap.note(f"{name} sent {len(items)} of {len(due)} events over JSON for "
+                                  f"{short(fields)}\n  sent: {short(items[-3:])}\n"
+                                  f"  due:  {short(due[-3:])}")
+                        raise
                     items += line.get("result", {}).get("events", [line])
 
     def end_round(self):
