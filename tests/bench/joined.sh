@@ -12,10 +12,8 @@ joined_host() {
 		PAXOS_RUN_DIR=/tmp/joined/run$1 "${@:2}"
 }
 
-# The service lists systemd's directories, which would be read from the host.
 joined_prepare() {
 	network 3 "${MTU:?}" && disk_ms=0 disks_begin 3 && mkdir -p /tmp/joined &&
-		mount -m -t tmpfs none /etc/systemd &&
 		paxosctl cluster create g1 10.0.0.{1,2,3} file /tmp/joined/hosts \
 			"${joined_options[@]}" >&2
 }
@@ -58,7 +56,6 @@ joined_halt() {
 
 joined_stop() {
 	joined_halt
-	umount /etc/systemd
 	disks_end
 	rm -rf /tmp/joined
 }
