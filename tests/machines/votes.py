@@ -7,7 +7,7 @@ promises, votes and proposals of a node must come from one incarnation. And afte
 of a node has sent such a message, the older incarnations must not send any more such messages.
 
 Exits with 1 if one of these rules is broken, or if the number of incarnations that sent such
-messages is not INCARNATIONS.
+messages is not INCARNATIONS. CAPTURE may be a pipe, and each first vote is printed at once.
 
     votes.py CAPTURE INCARNATIONS
 """
@@ -22,16 +22,13 @@ HEADER = struct.Struct('>BBHI16s16sQIBBHQ')
 def datagrams(path):
     """Yield the UDP payload of each frame."""
     with open(path, 'rb') as file:
-        data = file.read()
-    at = 24
-    while at + 16 <= len(data):
-        _, _, length, _ = struct.unpack_from('=IIII', data, at)
-        frame = data[at + 16:at + 16 + length]
-        at += 16 + length
-        # Ethernet, IPv4 without options, UDP
-        if len(frame) > 42 and frame[12:15] == b'\x08\x00\x45' and frame[23] == 17 and \
-                struct.unpack_from('>H', frame, 36)[0] == PORT:
-            yield frame[42:]
+        file.read(24)
+        while len(head := file.read(16)) == 16:
+            frame = file.read(struct.unpack('=IIII', head)[2])
+            # Ethernet, IPv4 without options, UDP
+            if len(frame) > 42 and frame[12:15] == b'\x08\x00\x45' and frame[23] == 17 and \
+                    struct.unpack_from('>H', frame, 36)[0] == PORT:
+                yield frame[42:]
 
 
 seen = {}
@@ -46,6 +43,7 @@ for payload in datagrams(sys.argv[1]):
     known = seen.setdefault(node, [])
     if incarnation not in known:
         known.append(incarnation)
+        print(f'node {node}: incarnation {incarnation.hex()} begins to vote', flush=True)
     if incarnation != known[-1]:
         faults.add(f'node {node}: incarnation {incarnation.hex()} votes after its replacement')
     if named.setdefault((node, membership), incarnation) != incarnation:
