@@ -213,6 +213,12 @@ sim:
 	@FROM=$(FROM) SEEDS=$(SEEDS) SEED=$(SEED) SET="$(SET)" SHRINK=$(SHRINK) SHORT=$(SHORT) \
 		scripts/sim
 
+#: make latency   judge the latency of fixed scenes and of SEEDS=1000 random ones from FROM=1 on,
+#:                in the simulator; T=REGEX selects fixed scenes; SET="loss=0" replaces settings
+.PHONY: latency
+latency:
+	@$(call ktap,FROM=$(FROM) SEEDS=$(SEEDS) T='$(T)' SET="$(SET)" scripts/latency)
+
 #: make fuzz      run the fuzzers under sanitizers, for SECONDS=60 in all; T=PREFIX selects some
 #:                fuzzers; SEED=1 determines the random inputs, SEED=0 picks a new seed each time
 .PHONY: fuzz

@@ -9,7 +9,7 @@ CORE := $(top)/kmod/core
 LIB := $(top)/userspace/lib
 CC := gcc
 
-own := $(wildcard *.c check/*.c)
+own := $(wildcard *.c check/*.c latency/*.c)
 judge := $(patsubst %,lin/%.o,history search memo text model register counter lock log once)
 objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)) \
 	$(patsubst %,lib/%.o,logic/election logic/placement logic/proposer logic/rule) \
@@ -17,7 +17,7 @@ objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)
 
 CPPFLAGS := -I$(CORE) -I$(top)/uapi -I$(LIB) -I.
 CFLAGS := -std=gnu11 -g -Wall -Wextra -Werror
-LDLIBS := -lsodium -lb2
+LDLIBS := -lsodium -lb2 -lm
 QUICK := -O2
 CHECKED := -O1 -fsanitize=address,undefined -fno-sanitize-recover=all
 

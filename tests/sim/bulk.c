@@ -16,6 +16,7 @@
 #include <stdlib.h>
 
 #include "fast/fast.h"
+#include "latency/latency.h"
 #include "sim.h"
 #include "types/ballot.h"
 
@@ -48,6 +49,8 @@ static uint64_t most_open(const struct sim *sim)
 
 bool bulk_proposed(const struct sim *sim, uint64_t id, uint64_t sequence)
 {
+	if (is_timed(sim))
+		return steady_proposed(sim, id, sequence);
 	if (scene_proposed(sim, id, sequence))
 		return true;
 	return id == CLIENT && sequence && sequence <= sim->bulk.submitted + BATCH;
@@ -68,6 +71,8 @@ void bulk_start(struct sim *sim)
 {
 	if (!sim->order->load)
 		return;
+	if (is_timed(sim))
+		return steady_start(sim);
 	sim->bulk.count = sim->plan.load;
 	sim->unlimited = true;
 	scene_start(sim);
@@ -161,6 +166,8 @@ bool bulk_watch(struct sim *sim)
 	struct sim_bulk *b = &sim->bulk;
 	uint32_t i;
 
+	if (is_timed(sim))
+		return steady_watch(sim);
 	for (i = 0; i < plan_voters(&sim->plan); i++) {
 		const uint64_t ballot = sim->node[i].core.leader.ballot;
 

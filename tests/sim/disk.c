@@ -8,6 +8,7 @@
 #include <sys/mman.h>
 
 #include "journal/restore.h"
+#include "latency/latency.h"
 #include "sim.h"
 
 #define BLOCK	PAXOS_JOURNAL_BLOCK
@@ -152,6 +153,8 @@ static uint64_t duration(struct sim_disk *d)
 
 	if (disk_strikes(d, KNOB_stall, &rng))
 		return rng_between(&rng, 100000, 10000000);
+	if (is_timed(d->sim))
+		return hosts_flush_time(d->sim, d->node->id, &rng);
 	return 1 + rng_below(&rng, mean) + rng_below(&rng, mean);
 }
 
@@ -215,7 +218,7 @@ static void end_write(struct sim *sim, struct sim_node *node)
 		tear(d);
 	} else {
 		write_blocks(&d->disk, d->write.at, d->write.n);
-		if (d->write.at >= PAXOS_JOURNAL_SUPERS)
+		if (d->write.at >= PAXOS_JOURNAL_SUPERS && !sim->unchecked)
 			check_saved(sim, node, d->buf);
 		d->batch = d->journal.durable.batch;
 		sim_note(sim, "node %u has batch %llu on its disk", node->id,
@@ -346,7 +349,7 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 	 * runs. To test the copying, lower that limit at half of the starts.
 	 */
 	rng = disk_rng(d, KNOB_log_size);
-	if (rng_chance(&rng, 500))
+	if (rng_chance(&rng, 500) && !is_timed(sim))
 		d->journal.copy_above = rng_between(&rng, 20, 200) + 2 * node->pool.used / BLOCK;
 	if (!keeps)
 		return true;

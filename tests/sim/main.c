@@ -8,6 +8,8 @@
  * sim -n FILE: runs a story, which is a script of a run. See story.c.
  * sim -b LOAD SEED: runs a bulk load, and prints and checks its figures. See bulk.c.
  * sim -B LOAD SEED: the same, and prints the events.
+ * sim -l FROM SEEDS: runs scenes of latency, and prints a line for each. See latency/judge.c.
+ * sim -L SEED: runs one such scene, and also prints its events and its slowest requests.
  * NAME=VALUE after the seed sets an option. Options that are not set are drawn from the seed.
  */
 #include <errno.h>
@@ -18,6 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "latency/latency.h"
 #include "sim.h"
 
 /* Only builds with sanitizers define this function. */
@@ -32,6 +35,7 @@ static int print_usage(FILE *file)
 	      "       sim { -t | -r | -s } SEED [NAME=VALUE]...\n"
 	      "       sim -n STORY\n"
 	      "       sim { -b | -B } LOAD SEED [NAME=VALUE]...\n"
+	      "       sim { -l FROM SEEDS | -L SEED } [NAME=VALUE]...\n"
 	      "       sim -h\n"
 	      "LOAD := { leader | follower | fast | catch-up | idle | learner | return |\n"
 	      "          hand-over | hand-over-two | planned | map | equal | bad-link |\n"
@@ -167,6 +171,17 @@ static void print_fast(const struct sum *sum)
 	putchar('\n');
 }
 
+/*
+ * Do not return freed memory to the kernel, because the next run needs that memory again.
+ * But get large blocks by mmap(). Then calloc() need not clear them, and the kernel clears
+ * only the pages that a run uses.
+ */
+static void keep_memory(void)
+{
+	mallopt(M_MMAP_THRESHOLD, 1 << 20);
+	mallopt(M_TRIM_THRESHOLD, 1 << 30);
+}
+
 static int run_many(struct sim_order *order, uint64_t seeds)
 {
 	const uint64_t from = order->seed;
@@ -177,13 +192,7 @@ static int run_many(struct sim_order *order, uint64_t seeds)
 	bool too_many;
 
 	catch_crashes();
-	/*
-	 * Do not return freed memory to the kernel, because the next run needs that memory again.
-	 * But get large blocks by mmap(). Then calloc() need not clear them, and the kernel clears
-	 * only the pages that a run uses.
-	 */
-	mallopt(M_MMAP_THRESHOLD, 1 << 20);
-	mallopt(M_TRIM_THRESHOLD, 1 << 30);
+	keep_memory();
 	clock_gettime(CLOCK_MONOTONIC, &start);
 	for (; order->seed - from < seeds; order->seed++) {
 		/* The user's options may contradict the values drawn from this seed. */
@@ -253,6 +262,22 @@ static int run_bulk(int argc, char **argv, struct sim_order *order)
 	return bulk_compare(order, argv[1][1] == 'B' ? SIM_TRACE_ROUNDS : SIM_TRACE_NONE);
 }
 
+static int run_latency(int argc, char **argv, struct sim_order *order)
+{
+	const bool traces = argv[1][1] == 'L';
+	int i = traces ? 3 : 4;
+	uint64_t seeds = 1;
+
+	if (argc < i || !parse_seed(argv[2], &order->seed) ||
+	    (!traces && !parse_seed(argv[3], &seeds)))
+		return print_usage(stderr);
+	for (; i < argc; i++)
+		if (!order_parse(order, argv[i]))
+			return 2;
+	keep_memory();
+	return judge_scenes(order, seeds, traces ? SIM_TRACE_ALL : SIM_TRACE_NONE);
+}
+
 static int run_mode(char mode, struct sim_order *order, uint64_t seeds)
 {
 	switch (mode) {
@@ -289,6 +314,11 @@ int main(int argc, char **argv)
 	}
 	if (!strcmp(argv[1], "-b") || !strcmp(argv[1], "-B")) {
 		rc = run_bulk(argc, argv, &order);
+		free(order.faults);
+		return rc;
+	}
+	if (!strcmp(argv[1], "-l") || !strcmp(argv[1], "-L")) {
+		rc = run_latency(argc, argv, &order);
 		free(order.faults);
 		return rc;
 	}

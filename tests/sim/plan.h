@@ -117,7 +117,24 @@ struct story;
 	X(rival, 0, 1 << 20, FIXED, 0, 0, "bulk loads: bytes of TCP in the leader's queue") \
 	X(grow, 0, 1000, FAULT, 1, 100, "disk writes after which a journal grows, per mille") \
 	X(encrypt, 0, 1000, FIXED, 0, 0, "starts and changes with \"encrypt\" on, per mille") \
-	X(seconds, 1, 3600, FIXED, 30, 0, "length of a test of placement")
+	X(seconds, 1, 3600, FIXED, 30, 0, "length of a test of placement") \
+	X(plain, 0, 1, FIXED, 0, 0, "latency: 1: the seed draws no settings") \
+	X(checked, 0, 1, FIXED, 0, 0, "latency: 1: with all checkers and tags") \
+	X(down, 0, 1, FIXED, 0, 0, "latency: 1: a follower is down") \
+	X(burst, 1, 1000, FIXED, 1, 0, "latency: datagrams that a loss takes, at most") \
+	X(uneven, 0, 99, FIXED, 0, 0, "latency: percent by which a flush varies, up and down") \
+	X(odd_disk, 0, 1000000, FIXED, 0, 0, "latency: us of a flush at odd_seat; 0: as disk") \
+	X(odd_seat, 0, 7, FIXED, 0, 0, "latency: 0: the leader; N: follower N") \
+	X(writes, 0, 1000000, FIXED, 0, 0, "latency: writes a second") \
+	X(writer, 0, 8, FIXED, 0, 0, "latency: 0: at the leader; N: follower N; 8: anywhere") \
+	X(reads, 0, 1000000, FIXED, 0, 0, "latency: reads a second") \
+	X(reader, 0, 8, FIXED, 0, 0, "latency: the same as writer, for reads") \
+	X(open, 0, 1024, FIXED, 0, 0, "latency: clients that pause 1/rate after each answer") \
+	X(requests, 1, 1000000, FIXED, 1, 0, "latency: requests that are measured") \
+	X(aim, 0, 2, FIXED, 0, 0, "latency: targets are for 0 writes, 1 reads, 2 deliveries") \
+	X(median, 0, 60000000, FIXED, 0, 0, "latency: target in us; 0: none") \
+	X(p99, 0, 60000000, FIXED, 0, 0, "latency: target in us; 0: none") \
+	X(least, 0, 1000000, FIXED, 0, 0, "latency: target in requests a second")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {
@@ -152,6 +169,7 @@ enum sim_load {
 	LOAD_BARRED,
 	LOAD_CHASED,
 	LOAD_GAPS,
+	LOAD_LATENCY,	/* see latency/judge.c */
 };
 
 /**

@@ -7,6 +7,7 @@
  */
 #include <stdlib.h>
 
+#include "latency/latency.h"
 #include "lie.h"
 #include "sim.h"
 
@@ -96,7 +97,9 @@ void reader_barriers(struct sim *sim, struct sim_node *node, struct paxos_barrie
 		struct paxos_barrier *next = b->next;
 		struct sim_reader *r = find(sim, b->owner);
 
-		if (b->done && r && r->waits && r->cookie == b->cookie) {
+		if (b->done && is_timed(sim)) {
+			steady_read(sim, node, b);
+		} else if (b->done && r && r->waits && r->cookie == b->cookie) {
 			r->waits = false;
 			sim_note(sim, "reader %llu at node %u reads up to %llu",
 				 (unsigned long long)r->id, node->id,

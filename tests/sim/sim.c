@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
+#include "latency/latency.h"
 #include "member/bootstrap.h"
 #include "sim.h"
 
@@ -214,6 +215,9 @@ static void handle(struct sim *sim, struct sim_event *ev)
 	case SIM_BULK:
 		bulk_timer(sim);
 		break;
+	case SIM_STEADY:
+		steady_timer(sim, ev);
+		break;
 	case SIM_FAULT:
 		fault_tick(sim);
 		operator_tick(sim);
@@ -346,7 +350,7 @@ static void run(struct sim *sim)
 		}
 		hash_bytes(sim, &ev.at, sizeof(ev.at));
 		hash_bytes(sim, &ev.type, 1);
-		if (ev.type == SIM_DATAGRAM)
+		if (ev.type == SIM_DATAGRAM && !sim->unchecked)
 			hash_bytes(sim, ev.bytes, ev.len);
 		handle(sim, &ev);
 		event_free(&ev);
@@ -357,7 +361,8 @@ static void run(struct sim *sim)
 		if (sim->calm && (is_settled(sim) || sim->now > sim->end + calm))
 			break;
 	}
-	if (!sim->failed)
+	/* A scene of latency ends under load, so its logs differ. */
+	if (!sim->failed && !is_timed(sim))
 		check_end(sim);
 	sim->trace = SIM_TRACE_NONE;
 	for (i = 0; i < sim->n_nodes; i++)
@@ -382,6 +387,7 @@ struct sim *sim_run(const struct sim_order *order, enum sim_trace trace,
 		abort();
 	memset(sim->longest, 0xff, sizeof(sim->longest));
 	sim->order = order;
+	sim->unchecked = is_timed(sim) && !sim->plan.checked;
 	sim->trace = trace;
 	sim->record = record;
 	run(sim);

@@ -6,6 +6,7 @@
  */
 #include <stdlib.h>
 
+#include "latency/latency.h"
 #include "sim.h"
 
 #define BATCH	12	/* maximum number of values in one request */
@@ -101,6 +102,8 @@ void submitter_done(struct sim *sim, struct sim_node *node, struct paxos_outbox 
 		const struct paxos_slot *slot;
 
 		client_done(sim, node, s);
+		if (is_timed(sim))
+			steady_written(sim, node, s);
 		sim->map.unknown += !s->instance;
 		if (!s->instance)
 			continue;

@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The writers and readers of a scene of latency. Requests are due at the times of a Poisson
+ * process, and their time counts from then on, even if the node takes them later. The load begins
+ * before the first measured request, and goes on until the last one has ended.
+ */
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+
+#include "latency.h"
+#include "types/ballot.h"
+
+#define CLIENT		(SIM_SUBMITTERS + 200)	/* plus the id of the node */
+#define SETTLE		500000		/* us for the election, and again before the load */
+#define RETRY		1000		/* us until a refused request is tried again */
+#define PATIENCE	60000000	/* us in which some measured request must end */
+#define WARM_TRIPS	10		/* the warm-up lasts for so many floors of a write, */
+#define WARM_REQUESTS	30		/* and for so many requests */
+#define BACKLOG		8192		/* open requests of one program */
+
+enum turn { TURN_BEGIN, TURN_DUE, TURN_RETRY };
+
+struct request {
+	uint64_t due;
+	uint64_t decided;	/* the highest instance that a client had seen by then */
+	bool measured;
+};
+
+/* The writer or the reader of one host. Its requests count from 1. */
+struct program {
+	uint64_t due;
+	uint64_t taken;
+	uint64_t ended;
+	bool retries;
+};
+
+static struct request requests[MEASURE_DELIVERY][SIM_NODES][BACKLOG];
+
+static struct {
+	struct program program[MEASURE_DELIVERY][SIM_NODES];
+	struct rng rng[MEASURE_DELIVERY];
+	uint64_t ballot;
+	uint64_t warm_at;
+	uint64_t begun;		/* requests so far */
+	uint64_t measured;	/* those of them that are measured */
+	uint64_t awaited;	/* samples that these have yet to give */
+	uint64_t decided;
+	uint8_t listener;	/* node at which deliveries are measured, 0 = none */
+	uint64_t delivered;
+} load;
+
+static struct request *request_of(enum measure what, uint8_t node, uint64_t sequence)
+{
+	return &requests[what == MEASURE_READ][node - 1][sequence % BACKLOG];
+}
+
+static void wake(struct sim *sim, uint64_t after, enum turn turn, enum measure what, uint8_t node)
+{
+	queue_push(sim, (struct sim_event){
+		.at = sim->now + after, .type = SIM_STEADY, .starts = turn, .from = what,
+		.to = node,
+	});
+}
+
+static void plan_request(struct sim *sim, enum measure what, uint64_t after)
+{
+	const uint64_t rate = what == MEASURE_READ ? sim->plan.reads : sim->plan.writes;
+	uint64_t seat = what == MEASURE_READ ? sim->plan.reader : sim->plan.writer;
+	const double uniform = (double)rng_between(&load.rng[what], 1, 1 << 24) / (1 << 24);
+
+	if (!rate)
+		return;
+	if (seat == ANY_SEAT)
+		seat = rng_below(&load.rng[what], seats_up(&sim->plan));
+	after += (uint64_t)(-log(uniform) * 1e6 / (double)rate);
+	wake(sim, after, TURN_DUE, what, node_at_seat(sim, seat));
+}
+
+void steady_start(struct sim *sim)
+{
+	enum measure what;
+
+	memset(&load, 0, sizeof(load));
+	load.rng[MEASURE_WRITE] = rng_named(sim->order->seed, STREAM_CLIENT, "writes");
+	load.rng[MEASURE_READ] = rng_named(sim->order->seed, STREAM_CLIENT, "reads");
+	sim->latency = calloc(1, sizeof(*sim->latency));
+	if (!sim->latency)
+		abort();
+	for (what = 0; what < MEASURES; what++) {
+		sim->latency->sample[what] = calloc(sim->plan.requests, sizeof(struct sample));
+		if (!sim->latency->sample[what])
+			abort();
+	}
+	repeats_start();
+	wake(sim, SETTLE, TURN_BEGIN, 0, 0);
+}
+
+static void begin_load(struct sim *sim)
+{
+	const struct sim_plan *plan = &sim->plan;
+	const uint64_t listener = plan->writer == 1 ? 2 : 1;
+	uint32_t i;
+
+	load.ballot = sim->node[0].core.leader.ballot;
+	for (i = 0; i < sim->n_nodes; i++)
+		if (!load.ballot || sim->node[i].core.leader.ballot != load.ballot)
+			return wake(sim, SETTLE, TURN_BEGIN, 0, 0);
+	sim->bulk.leader = paxos_ballot_node(load.ballot);
+	sim_note(sim, "node %u has seat 0", sim->bulk.leader);
+	if (plan->down)
+		node_stop(sim, sim_node(sim, node_at_seat(sim, plan->nodes - 1)));
+	if (plan->writer != ANY_SEAT && listener < seats_up(plan))
+		load.listener = node_at_seat(sim, listener);
+	load.warm_at = sim->now + SETTLE;
+	load.warm_at += WARM_TRIPS * (uint64_t)formula_floor(plan, MEASURE_WRITE);
+	for (i = 0; i < max(plan->open, 1); i++) {
+		plan_request(sim, MEASURE_WRITE, SETTLE);
+		plan_request(sim, MEASURE_READ, SETTLE);
+	}
+}
+
+/* Trim the older half of what all running nodes have. */
+static void trim_logs(struct sim *sim)
+{
+	const uint64_t last = sim_node(sim, sim->bulk.leader)->core.log.trim;
+	struct paxos_event trim = { .type = PAXOS_EVENT_TRIM };
+	uint64_t prefix = U64_MAX, seat;
+
+	for (seat = 0; seat < seats_up(&sim->plan); seat++)
+		prefix = min(prefix, sim_node(sim, node_at_seat(sim, seat))->core.log.prefix);
+	trim.trim.to = (last + prefix + 1) / 2;
+	for (seat = 0; trim.trim.to > last && seat < seats_up(&sim->plan); seat++)
+		node_step(sim, sim_node(sim, node_at_seat(sim, seat)), &trim);
+}
+
+static bool begin_read(struct sim *sim, uint8_t node, uint64_t sequence)
+{
+	struct paxos_barrier *b = calloc(1, sizeof(*b));
+	struct paxos_event ev = { .type = PAXOS_EVENT_BARRIER, .barrier = b };
+
+	if (!b)
+		abort();
+	b->owner = CLIENT + node;
+	b->cookie = sequence;
+	sim_note(sim, "read %u/%" PRIu64 " begins at node %u", CLIENT + node, sequence, node);
+	node_step(sim, sim_node(sim, node), &ev);
+	if (ev.error)
+		free(b);
+	return !ev.error;
+}
+
+static void hand_in(struct sim *sim, enum measure what, uint8_t node)
+{
+	struct program *p = &load.program[what][node - 1];
+
+	for (; p->taken < p->due; p->taken++) {
+		if (what == MEASURE_READ)
+			p->retries = !begin_read(sim, node, p->taken + 1);
+		else
+			p->retries = !submitter_submit(sim, node, CLIENT + node, p->taken + 1, 1);
+		if (p->retries)
+			return wake(sim, RETRY, TURN_RETRY, what, node);
+	}
+}
+
+static void add_request(struct sim *sim, enum measure what, uint8_t node)
+{
+	const struct paxos_pool *pool = &sim_node(sim, sim->bulk.leader)->pool;
+	const bool warm = ++load.begun > WARM_REQUESTS && sim->now >= load.warm_at;
+	struct program *p = &load.program[what][node - 1];
+	struct request *r = request_of(what, node, ++p->due);
+
+	if (p->due - p->ended > BACKLOG / 2)
+		return sim_fail(sim, "the group does not keep up");
+	*r = (struct request){ sim->now, load.decided, warm && load.measured < sim->plan.requests };
+	if (r->measured) {
+		load.measured++;
+		load.awaited += 1 + (what == MEASURE_WRITE && load.listener);
+	}
+	if (warm && !sim->latency->begun) {
+		sim_note(sim, "the measurement begins");
+		sim->latency->begun = sim->now;
+		trim_logs(sim);
+	} else if (pool->used > pool->limit / 2) {
+		trim_logs(sim);
+	}
+	if (!p->retries)
+		hand_in(sim, what, node);
+	if (!sim->plan.open)
+		plan_request(sim, what, 0);
+}
+
+void steady_timer(struct sim *sim, const struct sim_event *event)
+{
+	if (event->starts == TURN_BEGIN)
+		begin_load(sim);
+	else if (event->starts == TURN_DUE)
+		add_request(sim, event->from, event->to);
+	else
+		hand_in(sim, event->from, event->to);
+}
+
+static void take_sample(struct sim *sim, enum measure what, uint8_t node, uint64_t sequence)
+{
+	const struct request *r = request_of(what, node, sequence);
+	struct latency_result *result = sim->latency;
+
+	if (!r->measured)
+		return;
+	if (!load.awaited || result->count[what] == sim->plan.requests)
+		return sim_fail(sim, "a request ends twice");
+	result->sample[what][result->count[what]++] =
+		(struct sample){ r->due, sim->now - r->due, sequence, node };
+	result->ended = sim->now;
+	load.awaited--;
+}
+
+static void end_request(struct sim *sim, enum measure what, uint8_t node, uint64_t sequence,
+			uint64_t instance)
+{
+	const struct request *r = request_of(what, node, sequence);
+
+	sim_note(sim, "%s %u/%" PRIu64 " ends after %" PRIu64 " us",
+		 what == MEASURE_READ ? "read" : "write", CLIENT + node, sequence,
+		 sim->now - r->due);
+	if (instance < r->decided + (what == MEASURE_WRITE))
+		sim_fail(sim, "a request fails, or misses an earlier one");
+	load.decided = max(load.decided, instance);
+	load.program[what][node - 1].ended++;
+	take_sample(sim, what, node, sequence);
+	if (sim->plan.open)
+		plan_request(sim, what, 0);
+}
+
+void steady_written(struct sim *sim, const struct sim_node *node, const struct paxos_submission *s)
+{
+	end_request(sim, MEASURE_WRITE, node->id, s->value->id.sequence, s->instance);
+}
+
+void steady_read(struct sim *sim, const struct sim_node *node, const struct paxos_barrier *b)
+{
+	end_request(sim, MEASURE_READ, node->id, b->cookie, b->point);
+}
+
+bool steady_proposed(const struct sim *sim, uint64_t id, uint64_t sequence)
+{
+	return id > CLIENT && id <= CLIENT + sim->n_nodes && sequence &&
+	       sequence <= load.program[MEASURE_WRITE][id - CLIENT - 1].due;
+}
+
+static void watch_deliveries(struct sim *sim)
+{
+	const struct paxos_log *log = &sim_node(sim, load.listener)->core.log;
+
+	while (load.delivered < log->prefix) {
+		const struct paxos_slot *slot = paxos_log_find(log, ++load.delivered);
+		const struct paxos_vid *id = slot ? &slot->chosen->id : NULL;
+
+		if (id && steady_proposed(sim, id->client, id->sequence))
+			take_sample(sim, MEASURE_DELIVERY, (uint8_t)(id->client - CLIENT),
+				    id->sequence);
+	}
+}
+
+/* Called after each event. Returns true when the scene is over. */
+bool steady_watch(struct sim *sim)
+{
+	if (load.listener)
+		watch_deliveries(sim);
+	if (sim->now > sim->latency->ended + PATIENCE)
+		sim_fail(sim, "the group makes no progress");
+	if (sim->bulk.leader && sim_node(sim, sim->bulk.leader)->core.leader.ballot != load.ballot)
+		sim_fail(sim, "the leader changes");
+	return load.measured == sim->plan.requests && !load.awaited;
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * What a good protocol achieves in a scene, from the settings alone:
+ *
+ *	median <= 1.05 floor + 0.1 ms + noise + 2 transfer + repairs * repair
+ *	p99    <= 1.05 floor + 1.5 ms + noise + 8 transfer + repairs * repair
+ *
+ * At half of a path's capacity, 99 % of the requests leave an M/D/1 queue within about four service
+ * times, and half of them within one. The factors are twice that, because a loss halves the window.
+ */
+#include <math.h>
+
+#include "latency.h"
+
+#define PAYLOAD		1300	/* bytes of values in a datagram, at an MTU of 1500 */
+#define TICK		1500	/* us by which a timer may be late: a whole ms, and the slack */
+#define LEAST_LOSS	1e-4	/* gives a path without loss a finite window */
+#define REPAIR_LEGS	4	/* the datagrams of a repair: probe, answer, repeat, vote */
+#define BAD_LUCK	1e-4	/* chance that a good protocol needs more repairs than it gets */
+#define MOST_REPAIRS	10
+
+double formula_datagrams(uint64_t length)
+{
+	return ceil((double)length / PAYLOAD);
+}
+
+/* Get the datagrams that TCP carries in a round trip (Mathis et al., 1997). */
+double formula_window(uint64_t loss)
+{
+	return sqrt(1.5 / fmax((double)loss / 1000, LEAST_LOSS));
+}
+
+/* P18b: if two votes are a quorum, a follower need not hear of the decision from the leader. */
+static bool has_pairs(const struct sim_plan *plan)
+{
+	return plan->quorum_2 == 2;
+}
+
+/* Get the number of links that a value crosses on its way to a voter. */
+static double value_legs(const struct sim_plan *plan)
+{
+	return plan->writer ? 2 : 1;
+}
+
+/* Does a write pass the odd disk by, with the votes of the others and the leader's announcement? */
+static bool takes_detour(const struct sim_plan *plan)
+{
+	return seats_up(plan) > plan->quorum_2 && plan->odd_disk > plan->disk + 2 * plan->delay;
+}
+
+static double legs(const struct sim_plan *plan, enum measure what)
+{
+	if (what == MEASURE_READ || (what == MEASURE_WRITE && !plan->writer))
+		return 2;
+	return value_legs(plan) + (has_pairs(plan) && !takes_detour(plan) ? 0 : 2);
+}
+
+static double needed_flush(const struct sim_plan *plan, enum measure what)
+{
+	if (what == MEASURE_READ)
+		return 0;
+	return (double)(takes_detour(plan) ? plan->disk : max(plan->disk, plan->odd_disk));
+}
+
+static double with_spread(const struct sim_plan *plan, double flush)
+{
+	return flush * (1 + (double)plan->uneven / 100);
+}
+
+static double longest_flush(const struct sim_plan *plan)
+{
+	return plan->writes ? with_spread(plan, (double)max(plan->disk, plan->odd_disk)) : 0;
+}
+
+/* Get the time of a lone short request if its client and the odd disk have the worst seats. */
+double formula_floor(const struct sim_plan *plan, enum measure what)
+{
+	return legs(plan, what) * (double)plan->delay + needed_flush(plan, what);
+}
+
+/*
+ * A write may find a flush in progress. A read waits for no flush, with one exception: a pair may
+ * have decided each value that is on the leader's disk, so the read waits while other disks trail.
+ */
+static double noise(const struct sim_plan *plan, enum measure what, bool tail)
+{
+	const double jitter = legs(plan, what) * (double)plan->jitter;
+	const double flush = needed_flush(plan, what);
+	const bool trails = tail || plan->uneven || plan->odd_disk;
+
+	if (what != MEASURE_READ)
+		return jitter + 2 * with_spread(plan, flush) - flush;
+	return jitter + (has_pairs(plan) && trails ? 2 * longest_flush(plan) : 0);
+}
+
+static double round_trip(const struct sim_plan *plan)
+{
+	return 2 * (double)(plan->delay + plan->jitter);
+}
+
+/* Get the time that a value needs at TCP's rate. A read may need a value from the leader. */
+static double transfer(const struct sim_plan *plan, enum measure what)
+{
+	const double datagrams = formula_datagrams(plan->length) * (double)max(plan->open, 1);
+	const double links = what == MEASURE_READ ? !!plan->writes : value_legs(plan);
+
+	return links * datagrams / formula_window(plan->loss) * round_trip(plan);
+}
+
+/* A timeout of two round trips (RFC 8985) and of a vote's two flushes, and one more round trip. */
+static double repair(const struct sim_plan *plan)
+{
+	return 3 * round_trip(plan) + 2 * longest_flush(plan) + TICK;
+}
+
+/* Get the number of other requests that begin during a repair. */
+static double neighbours(const struct sim_plan *plan, uint64_t rate)
+{
+	if (plan->open && rate)
+		return (double)plan->open - 1;
+	return (double)rate * repair(plan) / 1e6;
+}
+
+/* Chernoff's bound on the chance that a Poisson variable with this @mean reaches @count. */
+static double chance_of(double count, double mean)
+{
+	return mean >= count ? 1 : exp(count - mean + count * log(mean / count));
+}
+
+/*
+ * Get the number of successive repairs that the slowest @share of @count requests may need. The log
+ * is ordered, so a loss also delays the neighbours of a write, and they count as a single sample.
+ */
+static double repairs(const struct sim_plan *plan, enum measure what, double share, uint32_t count)
+{
+	const double loss = (double)plan->loss / 1000;
+	const double of_write = value_legs(plan) * formula_datagrams(plan->length) + 2;
+	const double own = what == MEASURE_READ ? 2 * ((double)plan->quorum_2 - 1) : of_write;
+	const uint64_t rate = what == MEASURE_READ ? plan->reads : plan->writes;
+	const double samples = count / (1 + (plan->writes ? neighbours(plan, rate) : 0));
+	double hit = loss * (own + neighbours(plan, plan->writes) * of_write);
+	int n;
+
+	for (n = 0; n < MOST_REPAIRS; n++) {
+		if (chance_of(floor(share * samples) + 1, hit * samples) <= BAD_LUCK)
+			break;
+		hit *= REPAIR_LEGS * loss;
+	}
+	return n;
+}
+
+/* Get the limit for the median of @count requests, or with @tail for their p99. */
+double formula_limit(const struct sim_plan *plan, enum measure what, bool tail, uint32_t count)
+{
+	return 1.05 * formula_floor(plan, what) + (tail ? TICK : 100) + noise(plan, what, tail) +
+	       (tail ? 8 : 2) * transfer(plan, what) +
+	       repairs(plan, what, tail ? 0.01 : 0.5, count) * repair(plan);
+}

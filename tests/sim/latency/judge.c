@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Runs scenes of latency, and prints a line for each. A scene fails if a median or a p99 exceeds
+ * the limit of formula.c or a target from the knobs, or if links without loss carry many repeats.
+ */
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+
+#include "latency.h"
+
+#define MOST_REPEATS	1.0	/* percent of the datagrams */
+#define SLOWEST		10	/* requests of each kind that a trace names */
+#define FAR		1000	/* us of delay from which a scene counts as far */
+
+static const char *const names[MEASURES] = { "write", "read", "delivery" };
+
+/* The names of the figures that have failed. */
+struct verdict {
+	char text[160];
+};
+
+static void blame(struct verdict *v, const char *name, const char *suffix)
+{
+	const size_t used = strlen(v->text);
+
+	snprintf(v->text + used, sizeof(v->text) - used, " %s%s", name, suffix);
+}
+
+static int slowest_first(const void *a, const void *b)
+{
+	const struct sample *x = a, *y = b;
+
+	return (x->took < y->took) - (x->took > y->took);
+}
+
+static void print_slowest(const struct latency_result *result, enum measure what)
+{
+	const struct sample *s = result->sample[what];
+	uint32_t i;
+
+	for (i = 0; i < min(result->count[what], SLOWEST); i++, s++)
+		printf("# slow %s %" PRIu64 " of node %u: due at %.3f, took %.3f\n", names[what],
+		       s->sequence, s->node, (double)s->due / 1000, (double)s->took / 1000);
+}
+
+static void judge_quantile(const struct sim *sim, enum measure what, bool tail, struct verdict *v)
+{
+	const struct sim_plan *plan = &sim->plan;
+	const uint32_t count = sim->latency->count[what];
+	const double took = (double)sim->latency->sample[what][count / (tail ? 100 : 2)].took;
+	const uint64_t target = tail ? plan->p99 : plan->median;
+	double limit = formula_limit(plan, what, tail, count);
+
+	if (target && what == plan->aim)
+		limit = fmin(limit, (double)target);
+	printf(", %s %.2f %s %.2f", tail ? "p99" : "median", took / 1000, took > limit ? ">" : "<=",
+	       limit / 1000);
+	if (took > limit)
+		blame(v, names[what], tail ? "-p99" : "-median");
+}
+
+static void judge_rate(const struct sim *sim, struct verdict *v)
+{
+	const struct latency_result *result = sim->latency;
+	const uint64_t rate = 1000000 * sim->plan.requests / max(result->ended - result->begun, 1);
+
+	printf(" | %" PRIu64 " a second", rate);
+	if (rate < sim->plan.least)
+		blame(v, "rate", "");
+}
+
+static void judge_datagrams(const struct sim *sim, struct verdict *v)
+{
+	const struct latency_result *result = sim->latency;
+	double sent = 0, repeats = 0;
+	uint8_t type;
+
+	printf(" |");
+	for (type = 0; type < ARRAY_SIZE(result->sent); type++) {
+		if (result->sent[type])
+			printf(" %s %u", paxos_wire_type_name(type), result->sent[type]);
+		if (result->repeats[type])
+			printf(" (%u)", result->repeats[type]);
+		sent += result->sent[type];
+		repeats += result->repeats[type];
+	}
+	printf(", repeats %.1f %%", 100 * repeats / sent);
+	if (!sim->plan.loss && 100 * repeats > MOST_REPEATS * sent)
+		blame(v, "repeats", "");
+}
+
+static void judge_figures(const struct sim *sim, struct verdict *v)
+{
+	enum measure what;
+
+	for (what = 0; what < MEASURES; what++) {
+		if (!sim->latency->count[what])
+			continue;
+		printf(" | %s floor %.2f", names[what], formula_floor(&sim->plan, what) / 1000);
+		judge_quantile(sim, what, false, v);
+		judge_quantile(sim, what, true, v);
+	}
+	if ((sim->plan.median || sim->plan.p99) && !sim->latency->count[sim->plan.aim])
+		blame(v, names[sim->plan.aim], "-missing");
+	if (sim->plan.open || sim->plan.least)
+		judge_rate(sim, v);
+	judge_datagrams(sim, v);
+}
+
+static void print_kind(const struct sim_plan *plan)
+{
+	printf("[%s, %s, ", plan->delay < FAR ? "near" : "far", plan->loss ? "loss" : "no loss");
+	if (plan->writes)
+		printf("%s writes%s", plan->length > PAXOS_INLINE_MAX ? "long" : "short",
+		       plan->reads ? " and " : "");
+	printf("%s]", plan->reads ? "reads" : "");
+}
+
+static bool judge_scene(const struct sim_order *order, enum sim_trace trace)
+{
+	struct sim *sim = sim_run(order, trace, NULL);
+	struct latency_result *result = sim->latency;
+	struct verdict v = { "" };
+	enum measure what;
+
+	for (what = 0; what < MEASURES; what++) {
+		qsort(result->sample[what], result->count[what], sizeof(struct sample),
+		      slowest_first);
+		if (trace)
+			print_slowest(result, what);
+	}
+	printf("%" PRIu64 " ", order->seed);
+	print_kind(&sim->plan);
+	settings_print(&sim->plan);
+	if (sim->failed) {
+		printf(" | at %.3f: %s", (double)sim->now / 1000, sim->what);
+		blame(&v, "run", "");
+	} else {
+		judge_figures(sim, &v);
+	}
+	printf("%s%s\n", v.text[0] ? " -- FAILED" : "", v.text);
+	fflush(stdout);
+	for (what = 0; what < MEASURES; what++)
+		free(result->sample[what]);
+	free(result);
+	free(sim);
+	return !v.text[0];
+}
+
+/* Run the scenes of @count seeds. Returns the exit status. */
+int judge_scenes(const struct sim_order *order, uint64_t count, enum sim_trace trace)
+{
+	bool good = true;
+	uint64_t i;
+
+	for (i = 0; i < count; i++) {
+		struct sim_order scene = *order;
+		struct sim_plan plan;
+
+		scene.seed += i;
+		if (!settings_draw(&scene, &plan))
+			return 2;
+		good &= judge_scene(&scene, trace);
+	}
+	return !good;
+}

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Scenes of latency, see judge.c. Their knobs name a host by its seat: seat 0 is the leader, and
+ * the followers come after it. The voter that is down has the last seat. Times are in us.
+ */
+#ifndef SIM_LATENCY_H
+#define SIM_LATENCY_H
+
+#include "sim.h"
+
+#define ANY_SEAT	SIM_NODES	/* each request begins at a random host */
+
+enum measure {
+	MEASURE_WRITE,		/* until the writer's node reports the instance */
+	MEASURE_READ,		/* until the barrier ends */
+	MEASURE_DELIVERY,	/* until a follower without a writer has the written value */
+	MEASURES
+};
+
+struct sample {
+	uint64_t due;
+	uint64_t took;
+	uint64_t sequence;
+	uint8_t node;
+};
+
+/**
+ * struct latency_result - what a scene has measured after its warm-up
+ * @sample: the requests that have ended; the caller of sim_run() frees them
+ * @count: their number
+ * @begun: time when the first measured request was due, 0 = not yet
+ * @ended: time when the last one ended
+ * @sent: datagrams to hosts that are up, by type
+ * @repeats: those of them that only a loss would justify
+ */
+struct latency_result {
+	struct sample *sample[MEASURES];
+	uint32_t count[MEASURES];
+	uint64_t begun;
+	uint64_t ended;
+	uint32_t sent[PAXOS_WIRE_LIVENESS + 1];
+	uint32_t repeats[PAXOS_WIRE_LIVENESS + 1];
+};
+
+static inline bool is_timed(const struct sim *sim)
+{
+	return sim->order->load == LOAD_LATENCY;
+}
+
+static inline uint64_t seats_up(const struct sim_plan *plan)
+{
+	return plan->nodes - plan->down;
+}
+
+static inline uint8_t node_at_seat(const struct sim *sim, uint64_t seat)
+{
+	return (uint8_t)((sim->bulk.leader - 1 + seat) % sim->n_nodes + 1);
+}
+
+/* clients.c */
+void steady_start(struct sim *sim);
+void steady_timer(struct sim *sim, const struct sim_event *event);
+void steady_written(struct sim *sim, const struct sim_node *node, const struct paxos_submission *s);
+void steady_read(struct sim *sim, const struct sim_node *node, const struct paxos_barrier *b);
+bool steady_proposed(const struct sim *sim, uint64_t id, uint64_t sequence);
+bool steady_watch(struct sim *sim);
+
+/* hosts.c */
+uint64_t hosts_tick_time(struct sim *sim, struct sim_node *node, uint64_t deadline);
+uint64_t hosts_flush_time(const struct sim *sim, uint8_t node, struct rng *rng);
+bool hosts_lose(struct sim *sim, uint8_t from, uint8_t to, struct rng *rng);
+
+/* repeats.c */
+void repeats_start(void);
+void repeats_count(struct sim *sim, uint8_t from, uint8_t to, const struct paxos_msg *msg);
+
+/* formula.c */
+double formula_datagrams(uint64_t length);
+double formula_window(uint64_t loss);
+double formula_floor(const struct sim_plan *plan, enum measure what);
+double formula_limit(const struct sim_plan *plan, enum measure what, bool tail, uint32_t count);
+
+/* settings.c */
+bool settings_draw(struct sim_order *order, struct sim_plan *plan);
+void settings_print(const struct sim_plan *plan);
+
+/* judge.c */
+int judge_scenes(const struct sim_order *order, uint64_t count, enum sim_trace trace);
+
+#endif

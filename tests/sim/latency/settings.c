@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Draws the knobs of a scene of latency that the command line does not set. */
+#include <inttypes.h>
+#include <math.h>
+
+#include "latency.h"
+
+#define MOST_RATE	5000	/* requests a second */
+#define BUDGET		20000	/* datagrams of a scene, roughly */
+#define LEAST_REQUESTS	200
+#define MOST_REQUESTS	2000
+
+/* The knobs that describe a scene, with their values under "plain". */
+static const struct setting {
+	enum sim_knob knob;
+	uint64_t value;
+} plain[] = {
+	{ KNOB_nodes, 3 }, { KNOB_down, 0 }, { KNOB_delay, 50 }, { KNOB_jitter, 0 },
+	{ KNOB_loss, 0 }, { KNOB_burst, 1 }, { KNOB_disk, 1 }, { KNOB_uneven, 0 },
+	{ KNOB_odd_disk, 0 }, { KNOB_odd_seat, 0 }, { KNOB_length, 64 }, { KNOB_writes, 0 },
+	{ KNOB_writer, 1 }, { KNOB_reads, 0 }, { KNOB_reader, 1 }, { KNOB_open, 0 },
+	{ KNOB_requests, 4000 },
+};
+
+/* A group as "cluster join" makes it. All knobs that this file does not name are 0. */
+static const struct setting joined[] = {
+	{ KNOB_window, 1024 }, { KNOB_window_bytes, 8 << 20 }, { KNOB_log_size, 16 << 20 },
+	{ KNOB_candidates, 1 }, { KNOB_liveness, 1 }, { KNOB_mtu, 1500 }, { KNOB_queue, 4 << 20 },
+	{ KNOB_bytes, PAXOS_VALUE_MAX }, { KNOB_end, 86400000 },
+};
+
+static uint64_t prefer(struct sim_order *order, enum sim_knob knob, uint64_t value)
+{
+	if (!order->given[knob])
+		order->value[knob] = value;
+	order->given[knob] = true;
+	return order->value[knob];
+}
+
+static double draw_scale(struct rng *rng, double low, double high)
+{
+	return low * pow(high / low, (double)rng_below(rng, 1001) / 1000);
+}
+
+/* Draw a knob on a logarithmic scale in @percent of the scenes. In the others it is @otherwise. */
+static uint64_t pick(struct sim_order *order, enum sim_knob knob, uint32_t percent, double low,
+		     double high, uint64_t otherwise)
+{
+	struct rng rng = rng_named(~order->seed, STREAM_PLAN, knob_name(knob));
+
+	if (!rng_chance(&rng, 10 * percent))
+		return prefer(order, knob, otherwise);
+	return prefer(order, knob, (uint64_t)lround(draw_scale(&rng, low, high)));
+}
+
+static void draw_hosts(struct sim_order *order)
+{
+	const double delay = (double)pick(order, KNOB_delay, 100, 50, 25000, 0);
+	const double disk = (double)pick(order, KNOB_disk, 70, 50, 10000, 1);
+
+	pick(order, KNOB_nodes, 35, 5, 5, 3);
+	pick(order, KNOB_down, 25, 1, 1, 0);
+	pick(order, KNOB_jitter, 30, delay / 50, delay / 5, 0);
+	pick(order, KNOB_burst, pick(order, KNOB_loss, 60, 1, 10, 0) ? 30 : 0, 2, 8, 1);
+	pick(order, KNOB_uneven, disk > 1 ? 30 : 0, 10, 90, 0);
+	pick(order, KNOB_odd_seat, pick(order, KNOB_odd_disk, 20, disk, 10000, 0) ? 60 : 0, 1, 2,
+	     0);
+}
+
+static uint64_t draw_seat(const struct sim_order *order, struct rng *rng)
+{
+	const uint64_t followers = order->value[KNOB_nodes] - order->value[KNOB_down] - 1;
+	const uint64_t follower = rng_between(rng, 1, followers);
+	const uint64_t seats[] = { 0, follower, follower, ANY_SEAT };
+
+	return seats[rng_below(rng, ARRAY_SIZE(seats))];
+}
+
+/* The clients use between a tenth and a half of the datagrams that TCP could carry. */
+static void draw_clients(struct sim_order *order)
+{
+	static const double shares[] = { 0, 0.25, 0.5, 1, 1 };
+	struct rng rng = rng_named(order->seed, STREAM_PLAN, "steady clients");
+	const uint64_t *value = order->value;
+	const double writes = shares[rng_below(&rng, ARRAY_SIZE(shares))];
+	const uint64_t length = pick(order, KNOB_length, writes ? 100 : 0, 64, 32768, 64);
+	const double datagrams = writes * formula_datagrams(length) + 1 - writes;
+	const double tcp = formula_window(value[KNOB_loss]) * 5e5 / (double)value[KNOB_delay];
+	const double most = fmin(tcp / 2 / datagrams, draw_scale(&rng, 200, MOST_RATE));
+	const double rate = most * draw_scale(&rng, 0.2, 1);
+	/* Each follower gets the request, and answers. It also answers 100 heartbeats a second. */
+	const double cost = (double)value[KNOB_nodes] * (datagrams + 2 + 200 / rate);
+
+	prefer(order, KNOB_writes, writes ? (uint64_t)fmax(rate * writes, 1) : 0);
+	prefer(order, KNOB_reads, writes < 1 ? (uint64_t)fmax(rate * (1 - writes), 1) : 0);
+	prefer(order, KNOB_writer, draw_seat(order, &rng));
+	prefer(order, KNOB_reader, draw_seat(order, &rng));
+	prefer(order, KNOB_requests,
+	       (uint64_t)fmin(fmax(BUDGET / cost, LEAST_REQUESTS), MOST_REQUESTS));
+}
+
+static const char *find_mistake(const struct sim_plan *plan)
+{
+	if (plan->nodes < 3 || plan->learners)
+		return "three or more nodes, and no learners";
+	if (!plan->writes && !plan->reads)
+		return "writes or reads";
+	if (!plan->length)
+		return "a length above 0";
+	if ((plan->writer != ANY_SEAT && plan->writer >= seats_up(plan)) ||
+	    (plan->reader != ANY_SEAT && plan->reader >= seats_up(plan)))
+		return "its writer and its reader at hosts that are up";
+	return NULL;
+}
+
+/* Complete @order. If its knobs contradict each other, print an error and return false. */
+bool settings_draw(struct sim_order *order, struct sim_plan *plan)
+{
+	const char *mistake;
+	size_t i;
+
+	order->load = LOAD_LATENCY;
+	for (i = 0; order->value[KNOB_plain] && i < ARRAY_SIZE(plain); i++)
+		prefer(order, plain[i].knob, plain[i].value);
+	for (i = 0; i < ARRAY_SIZE(joined); i++)
+		prefer(order, joined[i].knob, joined[i].value);
+	draw_hosts(order);
+	draw_clients(order);
+	for (i = 0; i < SIM_KNOB_COUNT; i++)
+		prefer(order, (enum sim_knob)i, 0);
+	if (!plan_draw(plan, order))
+		return false;
+	mistake = find_mistake(plan);
+	if (mistake)
+		fprintf(stderr, "sim: a scene of latency needs %s\n", mistake);
+	return !mistake;
+}
+
+/* Print the knobs that give this scene together with plain=1. */
+void settings_print(const struct sim_plan *plan)
+{
+	const struct setting *s;
+
+	for (s = plain; s < plain + ARRAY_SIZE(plain); s++)
+		if (plan_value(plan, s->knob) != s->value)
+			printf(" %s=%" PRIu64, knob_name(s->knob), plan_value(plan, s->knob));
+}
