@@ -56,6 +56,7 @@ paxos-core := \
 	kmod/core/state/membership.o \
 	kmod/core/state/outbox.o \
 	kmod/core/state/path.o \
+	kmod/core/state/retry.o \
 	kmod/core/state/share.o \
 	kmod/core/state/state.o \
 	kmod/core/state/submission.o \

@@ -3,7 +3,7 @@
 #ifndef _PAXOS_CORE_FLOW_H
 #define _PAXOS_CORE_FLOW_H
 
-#include "state.h"
+#include "retry.h"
 
 /* Bytes that Ethernet, IP and UDP add to a datagram. */
 #define PAXOS_FLOW_HEADERS	48
@@ -87,6 +87,7 @@ bool paxos_flow_needs_probe(const struct paxos_core *core, const struct paxos_fl
 void paxos_flow_mark(struct paxos_core *core, struct paxos_flow *f, u8 type, u64 number,
 		     bool counts);
 void paxos_flow_asked(struct paxos_core *core, u64 nodes);
+void paxos_flow_refresh(struct paxos_core *core, u64 nodes);
 void paxos_flow_probe_again(struct paxos_core *core, u64 nodes);
 void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number);
 void paxos_flow_lost(struct paxos_core *core, u8 node);
@@ -98,7 +99,7 @@ u64 paxos_flow_deadline(const struct paxos_core *core);
 /* Get the smoothed round-trip time in ms, 0 = below 1 ms or not known. */
 static inline u32 paxos_flow_rtt(const struct paxos_flow *f)
 {
-	return f->srtt / 8;
+	return f->trip.mean / 1000;
 }
 
 #endif

@@ -6,6 +6,7 @@
 #include "catchup_types.h"
 #include "membership.h"
 #include "order_types.h"
+#include "retry_types.h"
 #include "survey_types.h"
 #include "wire/replay.h"
 #include "wire/wire.h"
@@ -31,7 +32,8 @@
  * struct paxos_mark - a probe whose answer is awaited, see flow.c
  * @number: low bits of the heartbeat's number or of the HELLO's nonce
  * @sent: &paxos_flow.sent when the probe was sent
- * @at: low bits of that time
+ * @at_us: low bits of that time in microseconds
+ * @at: low bits of that time in ms
  * @type: PAXOS_WIRE_HEARTBEAT or PAXOS_WIRE_HELLO
  * @limited: the window has held values back, so it may grow
  * @unused: less than a quarter of the window was in use
@@ -42,6 +44,7 @@
 struct paxos_mark {
 	u32 number;
 	u32 sent;
+	u32 at_us;
 	u16 at;
 	u8 type;
 	bool limited : 1;
@@ -84,8 +87,7 @@ struct paxos_share {
  * @credit: bytes that pacing allows
  * @local: limit on the datagrams that this host still holds
  * @lowest: fewest datagrams that this host held since @local_at
- * @srtt: smoothed round-trip time in 1/8 ms
- * @rttvar: four times its mean deviation, in ms
+ * @trip: the round-trip time
  * @delay: time in ms that the last answered probe spent in queues
  * @base: lowest recent round-trip time in ms
  * @next_base: lowest round-trip time since @base_at
@@ -100,6 +102,7 @@ struct paxos_share {
  * @local_binds: @local is the limit that determines @room
  * @held: @local has stopped the last step that sent values
  * @stopped: the window or its pacing has stopped a step since the last probe
+ * @probes: a probe is due, even if no bytes were sent since the last one
  * @sent_at: time when @sent last rose
  * @sampled_at: time of the last measured round trip
  * @acked_at: time when an answer last raised @acked
@@ -111,9 +114,8 @@ struct paxos_share {
  * @base_at: time when @next_base was last reset
  * @local_at: time when @lowest was last reset
  * @late_at: time of the first answer in a row of late answers to light probes
- * @round_trip_us: the last measured round-trip time in microseconds, only for statistics
+ * @round_trip_us: the last measured round-trip time in microseconds
  * @share: its share of this host's queue
- * @marked_ns: &paxos_core.now_ns of the newest probe
  * @mark: the probes, oldest first
  */
 struct paxos_flow {
@@ -126,8 +128,7 @@ struct paxos_flow {
 	int credit;
 	u32 local;
 	u32 lowest;
-	u32 srtt;
-	u32 rttvar;
+	struct paxos_estimate trip;
 	u32 delay;
 	u16 base;
 	u16 next_base;
@@ -142,6 +143,7 @@ struct paxos_flow {
 	bool local_binds;
 	bool held;
 	bool stopped;
+	bool probes;
 	u32 sent_at;
 	u32 sampled_at;
 	u32 acked_at;
@@ -155,7 +157,6 @@ struct paxos_flow {
 	u32 late_at;
 	u32 round_trip_us;
 	struct paxos_share share;
-	u64 marked_ns;
 	struct paxos_mark mark[PAXOS_FLOW_MARKS];
 };
 
@@ -284,6 +285,7 @@ struct paxos_path {
  * @lag: at the member's last HELLO, its decided prefix was this many instances below the decided
  *	prefix of this node
  * @above: distance from its decided prefix to the highest instance in which it may have a value
+ * @flush_us: time that its votes may wait for its disk, 0 = it has not reported that
  * @logged: true if @place comes from a change in the log, false if this node's operator set @place
  * @leaves: 0 unless a change has removed the member. A removed member still has to learn the log up
  *	to this instance. This node forgets the member when the member has done so, or when the
@@ -344,6 +346,7 @@ struct paxos_peer {
 	u8 replacements;
 	u64 lag;
 	u32 above;
+	u32 flush_us;
 	bool logged;
 	u64 leaves;
 	u64 leaves_at;

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * All senders take their timeouts from here. An answer is overdue after the round trip that the
+ * member's flow has measured, and its spread (RFC 9002, 6.2.1). A promise or a vote also waits for
+ * the member's disk. P38
+ */
+#include "flow.h"
+#include "retry.h"
+
+/* A member may need this long for a datagram, even if it has answered all probes at once. */
+#define MARGIN_US	300U
+
+void paxos_estimate_begin(struct paxos_estimate *e, u32 us)
+{
+	e->mean = us;
+	e->spread = 2 * us;
+}
+
+void paxos_estimate_add(struct paxos_estimate *e, u32 us)
+{
+	e->spread += (us > e->mean ? us - e->mean : e->mean - us) - DIV_ROUND_UP(e->spread, 4);
+	e->mean = (7 * e->mean + us) / 8;
+}
+
+/* The journal has reached @record. The time includes the wait for the journal's thread. */
+void paxos_flush_measure(struct paxos_core *core, u64 record)
+{
+	const u64 ns = min_t(u64, core->now_ns - core->flush_ns, 1000ULL * PAXOS_RETRY_MAX_US);
+
+	if (core->awaited <= core->durable || record <= core->durable)
+		return;
+	if (core->flush.mean)
+		paxos_estimate_add(&core->flush, (u32)ns / 1000);
+	else
+		paxos_estimate_begin(&core->flush, (u32)ns / 1000);
+	core->flush_ns = core->now_ns;
+}
+
+/* Get the time in microseconds after which an answer of @node that needs no disk is overdue. */
+u32 paxos_answer_us(const struct paxos_core *core, u8 node)
+{
+	const struct paxos_peer *peer = &core->peer[node - 1];
+	const struct paxos_estimate *trip = &peer->flow.trip;
+	const u32 margin = max(trip->spread, trip->mean / 4) + MARGIN_US;
+
+	if (!peer->flow.sampled)
+		return 1000 * paxos_core_retry_ms(core);
+	/* Unlike a probe, other messages may be held until they are in order. */
+	return min(trip->mean + margin + peer->order.window / 1000, PAXOS_RETRY_MAX_US);
+}
+
+/* A voter that has not reported its disk probably has one like this node's. */
+static u32 vote_us(const struct paxos_core *core, u8 node)
+{
+	return paxos_answer_us(core, node) +
+	       (core->peer[node - 1].flush_us ?: paxos_flush_us(core));
+}
+
+/* A voter that is down, or has never answered, must not pass for a fast one. */
+static bool will_answer(const struct paxos_core *core, const struct paxos_peer *peer)
+{
+	return peer->flow.sampled && !paxos_flow_is_dead(&peer->flow) &&
+	       paxos_core_hears(core, peer);
+}
+
+static u32 fastest_quorum_us(const struct paxos_core *core, u32 size, bool votes)
+{
+	u32 sorted[PAXOS_VOTERS_MAX + 1], n = 1, i, us;
+	u64 nodes;
+
+	sorted[0] = MARGIN_US;
+	for (nodes = paxos_core_others(core); nodes && n <= PAXOS_VOTERS_MAX; nodes &= nodes - 1) {
+		const u8 node = (u8)(__ffs64(nodes) + 1);
+
+		if (!will_answer(core, &core->peer[node - 1]))
+			continue;
+		us = votes ? vote_us(core, node) : paxos_answer_us(core, node);
+		for (i = n++; i > 1 && sorted[i - 1] > us; i--)
+			sorted[i] = sorted[i - 1];
+		sorted[i] = us;
+	}
+	if (size && size <= n)
+		us = sorted[size - 1];
+	else
+		us = 1000 * paxos_core_retry_ms(core) + (votes ? paxos_flush_us(core) : 0);
+	return min(us, PAXOS_RETRY_MAX_US);
+}
+
+/* Like paxos_answer_us(), for the @size fastest voters, of which this node is one. O(voters^2) */
+u32 paxos_quorum_us(const struct paxos_core *core, u32 size)
+{
+	return fastest_quorum_us(core, size, false);
+}
+
+/* Like paxos_quorum_us(), for answers that wait for the voters' disks. */
+u32 paxos_votes_us(const struct paxos_core *core, u32 size)
+{
+	return fastest_quorum_us(core, size, true);
+}
+
+/* The timer has expired, so wait twice as long. Perhaps the path has changed: measure it again. */
+void paxos_retry_back_off(struct paxos_core *core, struct paxos_retry *r)
+{
+	const u8 leader = (u8)paxos_ballot_node(core->leader.ballot);
+	const u32 most = paxos_retry_is_early(core, r) ? 1000 * paxos_core_retry_ms(core) :
+							 PAXOS_RETRY_MAX_US;
+
+	paxos_retry_start(core, r, min(2 * max(r->us, MARGIN_US), most));
+	/* The heartbeats of a leader measure its paths. */
+	if (!core->grant.ballot)
+		paxos_flow_refresh(core, leader ? paxos_node_bit(leader) : paxos_core_others(core));
+}

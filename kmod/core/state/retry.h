@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* When an answer is overdue, and the timers of all senders. P38 */
+#ifndef _PAXOS_CORE_RETRY_H
+#define _PAXOS_CORE_RETRY_H
+
+#include "state.h"
+
+#define PAXOS_RETRY_MAX_US	(1000U * PAXOS_RETRY_MAX_MS)
+
+/* Get the low bits of the step's time in microseconds. */
+static inline u32 paxos_clock_us(const struct paxos_core *core)
+{
+	return (u32)div_u64(core->now_ns, 1000);
+}
+
+/* Let the timer expire at the first tick that is at least @us from now. */
+static inline void paxos_retry_start(const struct paxos_core *core, struct paxos_retry *r, u32 us)
+{
+	r->us = us;
+	r->at = div_u64(core->now_ns + 1000ULL * us + 999999, 1000000);
+}
+
+/*
+ * Is the wait so short that a busy host explains the silence as well as a loss does? The sender
+ * then repeats only a little, and concludes nothing about the path or the member (RFC 8985, 7).
+ */
+static inline bool paxos_retry_is_early(const struct paxos_core *core, const struct paxos_retry *r)
+{
+	return r->us < 1000 * paxos_core_retry_ms(core);
+}
+
+/* Get the time in microseconds that a vote may wait for this node's disk: two writes. */
+static inline u32 paxos_flush_us(const struct paxos_core *core)
+{
+	return min(2 * core->flush.mean + core->flush.spread, PAXOS_RETRY_MAX_US);
+}
+
+void paxos_estimate_begin(struct paxos_estimate *e, u32 us);
+void paxos_estimate_add(struct paxos_estimate *e, u32 us);
+void paxos_flush_measure(struct paxos_core *core, u64 record);
+u32 paxos_answer_us(const struct paxos_core *core, u8 node);
+u32 paxos_quorum_us(const struct paxos_core *core, u32 size);
+u32 paxos_votes_us(const struct paxos_core *core, u32 size);
+void paxos_retry_back_off(struct paxos_core *core, struct paxos_retry *r);
+
+#endif
