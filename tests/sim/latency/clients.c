@@ -220,11 +220,12 @@ static void end_request(struct sim *sim, enum measure what, uint8_t node, uint64
 			uint64_t instance)
 {
 	const struct request *r = request_of(what, node, sequence);
+	const uint64_t lowest = what == MEASURE_WRITE ? r->decided + 1 : r->decided;
 
 	sim_note(sim, "%s %u/%" PRIu64 " ends after %" PRIu64 " us",
 		 what == MEASURE_READ ? "read" : "write", CLIENT + node, sequence,
 		 sim->now - r->due);
-	if (instance < r->decided + (what == MEASURE_WRITE))
+	if (instance < lowest)
 		sim_fail(sim, "a request fails, or misses an earlier one");
 	load.decided = max(load.decided, instance);
 	load.program[what][node - 1].ended++;

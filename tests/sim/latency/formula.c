@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * What a good protocol achieves in a scene, from the settings alone:
+ * The limits that a good protocol keeps in a scene. They follow from the settings alone:
  *
  *	median <= 1.05 floor + 0.1 ms + noise + 2 transfer + repairs * repair
  *	p99    <= 1.05 floor + 1.5 ms + noise + 8 transfer + repairs * repair
@@ -14,9 +14,9 @@
 
 #define PAYLOAD		1300	/* bytes of values in a datagram, at an MTU of 1500 */
 #define TICK		1500	/* us by which a timer may be late: a whole ms, and the slack */
-#define LEAST_LOSS	1e-4	/* gives a path without loss a finite window */
+#define LEAST_LOSS	0.0001	/* gives a path without loss a finite window */
 #define REPAIR_LEGS	4	/* the datagrams of a repair: probe, answer, repeat, vote */
-#define BAD_LUCK	1e-4	/* chance that a good protocol needs more repairs than it gets */
+#define BAD_LUCK	0.0001	/* chance that a good protocol needs more repairs than it gets */
 #define MOST_REPAIRS	10
 
 double formula_datagrams(uint64_t length)

@@ -5,7 +5,7 @@
  */
 #include "latency.h"
 
-#define MEMORY	(1 << 15)	/* contents that are remembered; a new one may replace an old one */
+#define MEMORY	32768	/* contents that are remembered; a new one may replace an old one */
 
 static uint64_t carried[MEMORY];
 
