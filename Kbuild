@@ -17,6 +17,7 @@ paxos-core := \
 	kmod/core/journal/restore.o \
 	kmod/core/journal/ring.o \
 	kmod/core/leader/announce.o \
+	kmod/core/leader/confirm.o \
 	kmod/core/leader/follow.o \
 	kmod/core/leader/heartbeat.o \
 	kmod/core/leader/leader.o \
@@ -50,6 +51,7 @@ paxos-core := \
 	kmod/core/request/forward.o \
 	kmod/core/request/intake.o \
 	kmod/core/request/proposal.o \
+	kmod/core/request/question.o \
 	kmod/core/request/tally.o \
 	kmod/core/state/flow.o \
 	kmod/core/state/log.o \

@@ -361,6 +361,8 @@ static void any_body(struct paxos_msg *m)
 		ANY(m->barrier, point);
 		FLAG(m->barrier, answer);
 		FLAG(m->barrier, loyal);
+		FLAG(m->barrier, poll);
+		FLAG(m->barrier, lacks);
 		return;
 	case PAXOS_WIRE_SUBMIT:
 		ANY(m->submit, ballot);

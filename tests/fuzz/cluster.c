@@ -656,7 +656,8 @@ static void begin(struct cluster *c, const struct program_op *head)
 		c->config.release.features = PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH;
 	if ((head->c & 0xc0) == 0xc0)
 		c->config.release.features |= PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR |
-					      PAXOS_FEATURE_PAIR | PAXOS_FEATURE_PING;
+					      PAXOS_FEATURE_PAIR | PAXOS_FEATURE_PING |
+					      PAXOS_FEATURE_POLL;
 	if (head->d & 1) {
 		c->config.quorum_1 = c->n_voters;
 		c->config.quorum_2 = (uint8_t)(1 + head->e % c->n_voters);

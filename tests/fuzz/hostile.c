@@ -6,6 +6,7 @@
  * those numbers.
  */
 #include "cluster.h"
+#include "request/question.h"
 #include "types/ballot.h"
 
 /* Memory for the values in false messages. */
@@ -327,9 +328,12 @@ static void fill_barrier(struct cluster *c, struct host *host, struct paxos_msg 
 
 	m->barrier.ballot = op->d & 8 ? hostile_ballot(c, host, from, op->b) :
 			    op->d & 1 ? core->leader.ballot : core->grant.ballot;
-	m->barrier.number = op->d & 4 ? core->barriers.number : 1ULL + op->c;
+	m->barrier.number = op->d & 4 ? paxos_question_number(core) : 1ULL + op->c;
 	m->barrier.answer = op->d & 1;
-	m->barrier.point = op->d & 1 ? hostile_instance(host, op->a) : 0;
+	m->barrier.poll = op->d & 2;
+	m->barrier.loyal = (op->d & 0x33) == 0x10;
+	m->barrier.lacks = (op->d & 0x33) == 0x20;
+	m->barrier.point = op->d & 1 || m->barrier.lacks ? hostile_instance(host, op->a) : 0;
 }
 
 static void fill_submit(struct cluster *c, struct host *host, struct paxos_msg *m, uint8_t from,

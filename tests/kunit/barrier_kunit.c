@@ -234,7 +234,7 @@ static void false_point_does_not_block_later_barriers(struct kunit *test)
 
 	submit(c, 1, 1);
 	first = begin_barrier(c, 3, 0);
-	msg.barrier.number = cluster_core(c, 3)->barriers.number;
+	msg.barrier.number = paxos_question_number(cluster_core(c, 3));
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[2], 1, &msg), PAXOS_REASON_OK);
 	cluster_pass(c, 20);
 	KUNIT_EXPECT_FALSE(test, first->done);
@@ -468,7 +468,7 @@ static void later_barrier_waits_for_the_next_question(struct kunit *test)
 	c->losing = BIT_ULL(PAXOS_WIRE_BARRIER);
 	first = begin_barrier(c, 2, 1);
 	second = begin_barrier(c, 2, 2);
-	number = cluster_core(c, 2)->barriers.number;
+	number = paxos_question_number(cluster_core(c, 2));
 	answer.barrier.ballot = ballot;
 	answer.barrier.number = number;
 	answer.barrier.point = 1;
@@ -476,7 +476,7 @@ static void later_barrier_waits_for_the_next_question(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 1, &answer), PAXOS_REASON_OK);
 	KUNIT_EXPECT_TRUE(test, first->done);
 	KUNIT_EXPECT_FALSE(test, second->done);
-	KUNIT_EXPECT_NE(test, cluster_core(c, 2)->barriers.number, number);
+	KUNIT_EXPECT_NE(test, paxos_question_number(cluster_core(c, 2)), number);
 	/* A second copy of the same answer is dropped. */
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 1, &answer), PAXOS_REASON_STALE);
 	KUNIT_EXPECT_FALSE(test, second->done);
@@ -496,7 +496,7 @@ static void answer_of_another_node_than_the_leader_is_dropped(struct kunit *test
 	c->losing = BIT_ULL(PAXOS_WIRE_BARRIER);
 	b = begin_barrier(c, 2, 0);
 	answer.barrier.ballot = ballot;
-	answer.barrier.number = cluster_core(c, 2)->barriers.number;
+	answer.barrier.number = paxos_question_number(cluster_core(c, 2));
 	answer.barrier.answer = true;
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 3, &answer), PAXOS_REASON_STALE);
 	answer.barrier.ballot += 2;
@@ -523,15 +523,15 @@ static void restarted_node_uses_new_question_numbers(struct kunit *test)
 	cluster_pass(c, 20);
 	c->losing = BIT_ULL(PAXOS_WIRE_BARRIER);
 	begin_barrier(c, 3, 0);
-	number = cluster_core(c, 3)->barriers.number;
+	number = paxos_question_number(cluster_core(c, 3));
 	cluster_restart(c, 3);
 	cluster_add_members(c, 3, 0);
 	cluster_pass(c, 3000);
 	make_leader(c, 2);
 	cluster_pass(c, 20);
 	begin_barrier(c, 3, 0);
-	KUNIT_EXPECT_NE(test, cluster_core(c, 3)->barriers.number, 0);
-	KUNIT_EXPECT_NE(test, cluster_core(c, 3)->barriers.number, number);
+	KUNIT_EXPECT_NE(test, paxos_question_number(cluster_core(c, 3)), 0);
+	KUNIT_EXPECT_NE(test, paxos_question_number(cluster_core(c, 3)), number);
 }
 
 /* This leader learns that its next instance is already decided, with another leader's value. */

@@ -4,16 +4,8 @@
  * begins. P18b, P22, P26
  */
 
-#include "cluster.h"
-
-#define OLD_FEATURES	(PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH)
-#define FEATURES	(OLD_FEATURES | PAXOS_FEATURE_PAIR)
-#define SHORT		10
-
-struct store {
-	const char *desc;
-	bool journal;
-};
+#include "core/leader/announce.h"
+#include "led_group.h"
 
 static const struct store stores[] = {
 	{ "volatile", false },
@@ -22,144 +14,12 @@ static const struct store stores[] = {
 
 KUNIT_ARRAY_PARAM_DESC(stores, stores, desc);
 
-/* A case without a parameter has journals. */
-static bool has_journals(struct kunit *test)
-{
-	const struct store *store = test->param_value;
-
-	return !store || store->journal;
-}
-
-static u64 prefix_of(struct cluster *c, u8 id)
-{
-	return cluster_core(c, id)->log.prefix;
-}
-
-static u64 ballot_of(struct cluster *c)
-{
-	return cluster_core(c, 1)->grant.ballot;
-}
-
-static u64 higher_ballot(struct cluster *c, u8 id)
-{
-	return paxos_ballot_make(paxos_ballot_counter(ballot_of(c)) + 1, id, true);
-}
-
-static void write_upto(struct cluster *c, u8 id, u64 record)
-{
-	const struct paxos_core *core = cluster_core(c, id);
-	struct paxos_event ev = {
-		.type = PAXOS_EVENT_DURABLE,
-		.durable = { .record = record, .prefix = core->log.prefix },
-	};
-
-	if (record <= core->durable || c->node[id - 1]->down)
-		return;
-	ev.durable.batch = core->batch + 1;
-	do
-		cluster_do(c, id, &ev);
-	while (ev.more);
-}
-
-static void write_journal(struct cluster *c, u8 id)
-{
-	write_upto(c, id, cluster_core(c, id)->record);
-}
-
-static void write_journals(struct cluster *c)
-{
-	u8 id;
-
-	for (id = 1; id <= c->n; id++)
-		write_journal(c, id);
-}
-
-/* Deliver and write all that waits. No timer expires. */
-static void settle(struct cluster *c)
-{
-	do {
-		cluster_settle(c);
-		write_journals(c);
-	} while (c->head);
-}
-
-static void pass(struct cluster *c, u32 ms)
-{
-	for (settle(c); ms; ms--) {
-		cluster_pass(c, 1);
-		settle(c);
-	}
-}
-
-static struct paxos_value *new_value(struct cluster *c, u8 id, u32 length)
-{
-	struct cluster_node *node = c->node[id - 1];
-
-	return cluster_value(node, (u8)(CLUSTER_KEPT * (id - 1) + node->n_values + 1), length);
-}
-
-static struct paxos_value *append(struct cluster *c, u8 id, u32 length)
-{
-	struct paxos_value *value = new_value(c, id, length);
-
-	KUNIT_EXPECT_EQ(c->test, cluster_submit(c, id, CLUSTER_OWNER, &value, 1), 0);
-	return value;
-}
-
-static struct paxos_barrier *begin_read(struct cluster *c, u8 id)
-{
-	struct paxos_barrier *b = kunit_kzalloc(c->test, sizeof(*b), GFP_KERNEL);
-	struct paxos_event ev = { .type = PAXOS_EVENT_BARRIER, .barrier = b };
-
-	KUNIT_ASSERT_NOT_NULL(c->test, b);
-	b->owner = CLUSTER_OWNER;
-	cluster_do(c, id, &ev);
-	KUNIT_EXPECT_EQ(c->test, ev.error, 0);
-	return b;
-}
-
-static bool reads_without_heartbeat(struct cluster *c, u8 id)
-{
-	const struct paxos_barrier *b;
-
-	c->losing |= BIT_ULL(PAXOS_WIRE_HEARTBEAT);
-	b = begin_read(c, id);
-	settle(c);
-	c->losing &= ~BIT_ULL(PAXOS_WIRE_HEARTBEAT);
-	return b->done;
-}
-
 static struct cluster *new_nodes(struct kunit *test, u8 n)
 {
 	struct cluster *c = cluster_new(test, n);
 
 	for (; n; n--)
 		cluster_core(c, n)->config.release.features = FEATURES;
-	return c;
-}
-
-static struct cluster *elect(struct cluster *c, u8 learners)
-{
-	u8 id;
-
-	for (id = 1; id <= c->n; id++)
-		cluster_add_members(c, id, learners);
-	cluster_pass(c, 10);
-	KUNIT_ASSERT_EQ(c->test, cluster_init(c, 1), 0);
-	/* A learner gets the identity with its next HELLO. */
-	cluster_pass(c, learners ? 2 * PAXOS_HELLO_MS : 10);
-	cluster_lead(c, 1);
-	for (id = 1; id <= c->n; id++)
-		cluster_core(c, id)->volatile_store = !has_journals(c->test);
-	return c;
-}
-
-static struct cluster *start(struct cluster *c, u8 learners)
-{
-	append(elect(c, learners), 1, SHORT);
-	pass(c, 2 * PAXOS_HELLO_SOON_MS + 2);
-	KUNIT_ASSERT_TRUE(c->test, cluster_all_have(c, 1, NULL));
-	memset(c->delivered, 0, sizeof(c->delivered));
 	return c;
 }
 
@@ -178,12 +38,6 @@ static struct cluster *new_five(struct kunit *test, u8 quorum_1, u8 quorum_2)
 		cluster_core(c, id)->config.quorum_2 = quorum_2;
 	}
 	return start(c, 0);
-}
-
-static bool is_vote_for_leader(struct cluster *c, u8 to, struct paxos_out *out)
-{
-	(void)c;
-	return to == 1 && out->msg.type == PAXOS_WIRE_ACCEPTED;
 }
 
 /* Give node 2 an ACCEPT without VOTED, and let it write its vote. */
@@ -209,36 +63,6 @@ static enum paxos_reason give_notice(struct cluster *c, u64 ballot, u64 instance
 				     const struct paxos_value *value)
 {
 	return cluster_vote(c->node[1], paxos_ballot_node(ballot), ballot, instance, value);
-}
-
-/* Give a node the message in @c->header and @c->msg. */
-static enum paxos_reason give_message(struct cluster *c, u8 id)
-{
-	struct paxos_event ev = {
-		.type = PAXOS_EVENT_MESSAGE,
-		.message = { .header = &c->header, .msg = &c->msg },
-	};
-
-	cluster_do(c, id, &ev);
-	return ev.reason;
-}
-
-static void expect_only_voter_is_heard(struct cluster *c, u8 from, u8 to)
-{
-	cluster_header(c->node[to - 1], from, &c->header);
-	c->header.membership++;
-	KUNIT_EXPECT_EQ(c->test, give_message(c, to), PAXOS_REASON_MEMBERSHIP);
-	c->header.membership--;
-	c->header.incarnation[0]++;
-	KUNIT_EXPECT_EQ(c->test, give_message(c, to), PAXOS_REASON_INCARNATION);
-	c->header.incarnation[0]--;
-}
-
-static void hold(struct cluster *c, u8 id)
-{
-	struct paxos_event ev = { .type = PAXOS_EVENT_HOLD, .hold = PAXOS_HOLD_CLONED };
-
-	cluster_do(c, id, &ev);
 }
 
 static void append_at_a_follower_takes_one_round_trip(struct kunit *test)
@@ -512,8 +336,8 @@ static void leader_is_the_first_to_end_a_membership(struct kunit *test)
 	KUNIT_ASSERT_EQ(test, cluster_change(c, 1, 3, PAXOS_ROLE_LEARNER), 0);
 	write_journal(c, 1);
 	cluster_run(c, 1, write_journals);
-	/* A waiting read makes the busy leader send notices. */
-	begin_read(c, 2);
+	/* A program that waits at node 2 makes the busy leader send notices. */
+	paxos_announce_await(cluster_core(c, 1), 2, CLUSTER_WINDOW + 1, CLUSTER_WINDOW + 1);
 	pass(c, 2);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.next, CLUSTER_WINDOW + 2);
 	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), CLUSTER_WINDOW);
@@ -663,7 +487,8 @@ static void relay_asks_a_later_question(struct kunit *test)
 
 	begin_read(c, 2);
 	ask_relay(c);
-	settle(c);
+	/* ask_relay() sends nothing, so the second question arrives as a retransmission. */
+	pass(c, 3);
 	/* Two questions of the relay, their answers, and the answer to node 3. */
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_BARRIER], 5);
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_HEARTBEAT], 0);

@@ -210,12 +210,14 @@ static bool offers_pair(const struct paxos_msg *msg)
 	       (msg->type == PAXOS_WIRE_BARRIER && msg->barrier.loyal);
 }
 
-/* The flags VOTED and LOYAL stand for a vote and for a promise. */
+/* VOTED and LOYAL stand for a vote and a promise. POLL says what an answer vouches for. */
 static bool has_false_pair(const struct paxos_msg *msg, const struct lie_datagram *real)
 {
 	struct paxos_entry entry[PAXOS_ENTRIES_MAX];
 	struct paxos_msg truth;
 
+	if (msg->type == PAXOS_WIRE_BARRIER && msg->barrier.answer)
+		return decode(real, &truth, entry) && truth.barrier.poll != msg->barrier.poll;
 	return offers_pair(msg) && decode(real, &truth, entry) && !offers_pair(&truth);
 }
 

@@ -134,7 +134,8 @@ struct story;
 	X(aim, 0, 2, FIXED, 0, 0, "latency: targets are for 0 writes, 1 reads, 2 deliveries") \
 	X(median, 0, 60000000, FIXED, 0, 0, "latency: target in us; 0: none") \
 	X(p99, 0, 60000000, FIXED, 0, 0, "latency: target in us; 0: none") \
-	X(least, 0, 1000000, FIXED, 0, 0, "latency: target in requests a second")
+	X(least, 0, 1000000, FIXED, 0, 0, "latency: target in requests a second") \
+	X(crowd, 0, 1, FIXED, 0, 0, "1: readers read often, and three share a node")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

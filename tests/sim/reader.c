@@ -25,8 +25,10 @@ struct sim_reader {
 
 static void wake(struct sim *sim, struct sim_reader *r)
 {
+	const uint64_t pause = sim->plan.crowd ? 30000 : r->waits ? 100000 : 300000;
+
 	queue_push(sim, (struct sim_event){
-		.at = sim->now + rng_between(&r->rng, 500, r->waits ? 100000 : 300000),
+		.at = sim->now + rng_between(&r->rng, 500, pause),
 		.type = SIM_READER,
 		.to = (uint8_t)(r - sim->readers),
 	});
@@ -174,6 +176,8 @@ void readers_start(struct sim *sim)
 		r->id = 4 * SIM_OTHERS + i;
 		r->rng = rng_stream(sim->order->seed, STREAM_CLIENT, r->id);
 		r->node = (uint8_t)rng_between(&r->rng, 1, sim->n_nodes);
+		if (sim->plan.crowd && i % 3)
+			r->node = r[-1].node;
 		if (sim->order->story || sim->plan.lie)
 			r->node = (uint8_t)(i + 1);
 		else

@@ -215,6 +215,9 @@ static void add_fields(struct text *text, const struct paxos_msg *msg)
 	case PAXOS_WIRE_BARRIER:
 		add_ballot(text, msg->barrier.ballot);
 		add(text, "%s", msg->barrier.loyal ? ", loyal" : "");
+		add(text, "%s", msg->barrier.poll ? ", poll" : "");
+		if (msg->barrier.lacks)
+			add(text, ", lacks %llu", (unsigned long long)msg->barrier.point + 1);
 		if (msg->barrier.answer)
 			add(text, ", up to %llu", (unsigned long long)msg->barrier.point);
 		break;

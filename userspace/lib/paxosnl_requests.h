@@ -176,11 +176,11 @@ int paxosnl_entry_dump(struct paxosnl *nl, const char *group, uint64_t from,
  *
  * A linearizable read of the log takes three steps. Begin a barrier, wait until this node has
  * reached the barrier, and then read. The read sees every value that any node reported as decided
- * before the barrier began.
+ * before the barrier began. It may miss a value that is in flight, such as one that timed out.
  */
 
 /**
- * paxosnl_barrier - wait until this node has every value that was decided before the call
+ * paxosnl_barrier - wait until this node has every value reported as decided before the call
  * @nl: the handle
  * @group: name of the group
  * @timeout: longest wait in ms

@@ -78,7 +78,7 @@ define(1, "bool", [[flags.universal flags.manual flags.journal flags.silenced fl
 	flags.single flags.more flags.kept flags.again flags.run flags.batch flags.last flags.answer
 	flags.resign flags.full flags.closed flags.drain options.fast entry.chosen entry.inline
 	entry.next entry.part flags.lost flags.stop flags.votes flags.stream flags.encrypted
-	flags.encrypt flags.voted flags.loyal flags.round]])
+	flags.encrypt flags.voted flags.loyal flags.poll flags.lacks flags.round]])
 
 local ballots = "ballot highest follows promised decided.ballot entry.ballot change.highest"
 
@@ -304,7 +304,7 @@ local bodies = {
 		read_fragments },
 	HEARTBEAT = { "ballot number promised prefix", read_decided,
 		"epoch_id flags(answer,resign,full) successor 6" },
-	BARRIER = { "ballot number point flags(answer,loyal) 7" },
+	BARRIER = { "ballot number point flags(answer,loyal,poll,lacks) 7" },
 	SUBMIT = { "ballot number base entries flags(answer,full,again) 5", read_entries },
 	ANY = { "ballot from upto flags(closed,drain) 7" },
 	FAST_ACCEPT = accept,

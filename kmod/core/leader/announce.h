@@ -17,6 +17,7 @@ u64 paxos_announce_take(struct paxos_core *core, u64 to, struct paxos_decided *d
 void paxos_announce_decided(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_announce_await(struct paxos_core *core, u8 node, u64 first, u64 last);
 void paxos_announce_awaited(struct paxos_core *core, struct paxos_outbox *ob);
+void paxos_announce_again(struct paxos_core *core, u8 node, u64 prefix, struct paxos_outbox *ob);
 void paxos_announce_with_accept(struct paxos_core *core, struct paxos_outbox *ob);
 
 #endif

@@ -22,6 +22,7 @@ struct paxos_costs {
 
 void paxos_survey_offer(struct paxos_core *core, const struct paxos_event *ev);
 void paxos_survey_abstain(struct paxos_core *core, const struct paxos_event *ev);
+void paxos_survey_used(struct paxos_core *core);
 void paxos_survey_heartbeat(struct paxos_core *core, u8 from, bool missed);
 void paxos_survey_tick(struct paxos_core *core, struct paxos_outbox *ob);
 enum paxos_reason paxos_survey_receive(struct paxos_core *core, u8 from,

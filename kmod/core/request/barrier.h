@@ -6,6 +6,7 @@
 #ifndef _PAXOS_CORE_BARRIER_H
 #define _PAXOS_CORE_BARRIER_H
 
+#include "question.h"
 #include "state/event.h"
 
 /*
@@ -16,13 +17,13 @@
  */
 static inline bool paxos_barrier_asks(const struct paxos_core *core)
 {
-	return core->barriers.first || core->barriers.waiting || core->barriers.number;
+	return core->barriers.first || core->questions.waiting || paxos_question_is_open(core);
 }
 
 /* Is a read waiting at this node, or does this node have to forward or answer a question? */
 static inline bool paxos_barrier_waits(const struct paxos_core *core)
 {
-	return core->barriers.first || core->barriers.waiting || core->grant.reads.members;
+	return core->barriers.first || core->questions.waiting || core->grant.reads.members;
 }
 
 void paxos_barrier_begin(struct paxos_core *core, struct paxos_event *ev);
@@ -30,7 +31,6 @@ void paxos_barrier_drop(struct paxos_core *core, struct paxos_event *ev, bool ow
 			struct paxos_outbox *ob);
 enum paxos_reason paxos_barrier_receive(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg, struct paxos_outbox *ob);
-void paxos_barrier_ask(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_barrier_end_step(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_barrier_deadline(const struct paxos_core *core);
 

@@ -10,6 +10,9 @@
 /* Maximum number of barriers that may wait at a node. */
 #define PAXOS_BARRIERS_MAX	1024
 
+/* Maximum number of questions that a node has in flight. */
+#define PAXOS_QUESTIONS_MAX	32
+
 #define PAXOS_SUBMISSION_BUCKETS	64
 
 /* If another member submits a value through this node, the submission has this owner. */
@@ -134,33 +137,65 @@ static inline void paxos_intake_drop_value(struct paxos_intake *in)
 }
 
 /**
- * struct paxos_barriers - the waiting barriers, and this node's BARRIER question to the leader
+ * struct paxos_barriers - the waiting barriers
  * @first: the oldest barrier
  * @last: the newest barrier
  * @count: number of barriers
- * @asked: how many questions this node has asked so far
- * @ballot: ballot of the leader that is asked
- * @relay: member that forwards the question to the leader, 0 = none
- * @waiting: members that wait for this node to relay their question, bit node - 1 for each
- * @relayed: members for which this node has asked the leader, bit node - 1 for each. This node's
- *	question in flight also stands for their questions, so this node forwards the leader's
- *	answer to these members.
- * @number: number of the question in flight, 0 = none
- * @retry_at: time of its next retransmission
- * @retry_ms: interval between retransmissions
+ * @lacking: instance for whose announcement @first waits, 0 = none
+ * @remind: when this node asks the leader for that announcement
  */
 struct paxos_barriers {
 	struct paxos_barrier *first;
 	struct paxos_barrier *last;
 	u32 count;
-	u64 asked;
-	u64 ballot;
-	u8 relay;
-	u64 waiting;
-	u64 relayed;
+	u64 lacking;
+	struct paxos_retry remind;
+};
+
+/**
+ * struct paxos_question - a question in flight, see question.c
+ * @number: its number on the wire
+ * @sent_at: time when it was first sent
+ * @loyal: voters that have answered a poll since then, bit node - 1 for each
+ * @point: the leader's point, if the leader is among @loyal
+ * @timeout: us after which its answer is overdue
+ */
+struct paxos_question {
 	u64 number;
-	u64 retry_at;
-	u32 retry_ms;
+	u64 sent_at;
+	u64 loyal;
+	u64 point;
+	u32 timeout;
+};
+
+/**
+ * struct paxos_questions - this node's questions, which have serials from 1 on
+ * @asked: serial of the newest question
+ * @answered: the questions up to this serial are answered or given up
+ * @ballot: ballot of the leader that is asked
+ * @membership: version of the membership whose voters are counted
+ * @relayed: members that wait for a point from this node, bit node - 1 for each
+ * @overlap_at: time from which a new question may leave while others are in flight
+ * @retry: the next retransmission
+ * @relay: member that forwards the newest question to the leader, 0 = none
+ * @waiting: one of @relayed waits for the next question
+ * @kept: the leader or a relay may keep the newest question, and a new one would replace it
+ * @polls_fail: too few voters answer this node, so the leader has to count them
+ * @ring: the questions in flight, by serial
+ */
+struct paxos_questions {
+	u64 asked;
+	u64 answered;
+	u64 ballot;
+	u64 membership;
+	u64 relayed;
+	u64 overlap_at;
+	struct paxos_retry retry;
+	u8 relay;
+	bool waiting;
+	bool kept;
+	bool polls_fail;
+	struct paxos_question ring[PAXOS_QUESTIONS_MAX];
 };
 
 #endif

@@ -40,7 +40,6 @@ static void leave(struct sim *sim, struct sim_node *node, const struct paxos_msg
 		if (!in->chosen)
 			in->ballot = msg->accepted.ballot;
 		in->chosen = true;
-		in->known |= classic;
 		in->id = *id;
 	}
 }

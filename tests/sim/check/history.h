@@ -63,8 +63,8 @@ struct request {
 
 /*
  * The history of one instance. @chosen is set once a quorum has voted for a value. @id is that
- * value, and @ballot is the ballot of the first such quorum. @known is set once the value has a
- * quorum at a classic ballot, or a node has stored the value as chosen.
+ * value, and @ballot is the ballot of the first such quorum. @known is set once a node has stored
+ * the value as chosen.
  */
 struct instance {
 	struct voter voter[SIM_NODES];
