@@ -331,7 +331,12 @@ static void decide_serving(void)
 
 int group_wait_time(void)
 {
-	return server.log && !server.loading ? paxosnl_log_wait_time(server.log) : INT_MAX;
+	int wait;
+
+	if (!server.log || server.loading)
+		return INT_MAX;
+	wait = paxosnl_log_wait_time(server.log);
+	return MIN(reads_wait_time(), wait);
 }
 
 void group_step(void)
@@ -344,9 +349,9 @@ void group_step(void)
 		return;
 	if (commit_is_urgent() && !compaction_is_due(server.store))
 		commit();
+	readable |= reads_begin_barrier();
 	if (server.has_work) {
 		server.has_work = false;
-		readable |= reads_begin_barrier();
 		readable |= server.caught_up && !server.paused && commands_submit();
 	}
 	if (!readable && group_wait_time())

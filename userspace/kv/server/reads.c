@@ -4,11 +4,14 @@
  * it never shares a barrier that began before it arrived (E4). An idle server begins a barrier each
  * second, to learn whether the group still decides.
  */
+#include <limits.h>
 #include <stdlib.h>
 
 #include "server.h"
 
-#define BARRIERS_MAX	4	/* in flight */
+#define BARRIERS_MAX	16	/* in flight; a channel of the module takes no more */
+#define BARRIERS_BURST	4	/* so many begin at once, and further ones are paced */
+#define PACE_MIN	(SECOND / 2000)
 #define TURN_VISITS	4096	/* after which the reads wait for the next turn of the loop */
 #define PROBE_TICKS	(SECOND / TICK)
 
@@ -25,8 +28,14 @@ struct read {
 static TAILQ_HEAD(, read) reads = TAILQ_HEAD_INITIALIZER(reads);
 static size_t spent;
 
-/* The number of each barrier in flight, 0 = none. */
-static uint64_t flying[BARRIERS_MAX];
+struct barrier {
+	uint64_t number;	/* 0 = it is not in flight */
+	uint64_t begun_at;
+};
+
+static struct barrier flying[BARRIERS_MAX];
+static unsigned int n_flying;
+static uint64_t round_trip, paced_until;
 static uint64_t wanted, begun, reached, reported;
 static bool paused;	/* until the next tick, after a failure */
 
@@ -36,7 +45,6 @@ static unsigned int idle_ticks, silent_ticks;
 void reads_want_barrier(void)
 {
 	wanted = begun + 1;
-	server.has_work = true;
 }
 
 void reads_charge(const struct answer *a)
@@ -88,28 +96,44 @@ static void read_end(struct read *r, read_cb cb)
 
 static void barrier_done(const struct paxosnl_receipt *receipt, void *slot)
 {
-	uint64_t *number = slot;
+	struct barrier *b = slot;
 
 	if (!receipt->status) {
-		reached = MAX(reached, *number);
+		reached = MAX(reached, b->number);
+		round_trip = server.now - b->begun_at;
 	} else {
 		paused = true;
 		wanted = begun + 1;
 	}
-	*number = 0;
-	server.has_work |= wanted > begun;
+	b->number = 0;
+	n_flying--;
+}
+
+int reads_wait_time(void)
+{
+	if (wanted <= begun || paused || n_flying == BARRIERS_MAX)
+		return INT_MAX;
+	if (n_flying < BARRIERS_BURST || server.now >= paced_until)
+		return 0;
+	return (int)((paced_until - server.now + 999) / 1000);
 }
 
 bool reads_begin_barrier(void)
 {
-	uint64_t *slot = flying;
+	struct barrier *b = flying;
 
-	while (slot < flying + BARRIERS_MAX && *slot)
-		slot++;
-	if (paused || wanted <= begun || slot == flying + BARRIERS_MAX ||
-	    paxosnl_log_barrier(server.log, barrier_done, slot))
+	if (reads_wait_time())
 		return false;
-	*slot = ++begun;
+	while (b->number)
+		b++;
+	if (paxosnl_log_barrier(server.log, barrier_done, b)) {
+		paused = true;
+		return false;
+	}
+	*b = (struct barrier){ .number = ++begun, .begun_at = server.now };
+	n_flying++;
+	/* The barriers must last for a round trip, or the next read would wait for two. */
+	paced_until = server.now + MAX(round_trip / BARRIERS_MAX, PACE_MIN);
 	return true;
 }
 
@@ -171,7 +195,6 @@ void reads_tick(void)
 		silent_ticks++;
 	else if (++idle_ticks >= PROBE_TICKS || !server.info.leader)
 		reads_want_barrier();
-	server.has_work |= wanted > begun;
 }
 
 uint64_t reads_silence(void)
@@ -182,6 +205,7 @@ uint64_t reads_silence(void)
 void reads_abandon(void)
 {
 	memset(flying, 0, sizeof(flying));
+	n_flying = 0;
 	reported = reached;
 	wanted = begun + 1;
 }

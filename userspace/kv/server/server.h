@@ -52,7 +52,7 @@ struct server {
 	bool serving;			/* reads may see the store */
 	bool paused;			/* too many changes are not flushed */
 	bool loading;			/* this turn is one of @meanwhile */
-	bool has_work;			/* a command or a barrier may be due */
+	bool has_work;			/* a command may be due */
 	struct server_counts counts;
 	void (*meanwhile)(void);	/* a turn without the group, while a store is read */
 	char complaint[512];		/* the last one about the group */
@@ -178,6 +178,8 @@ void read_add(struct call *call, struct arena *arena, const void *request, bool 
 void reads_want_barrier(void);
 /* Returns true if it has begun one. */
 bool reads_begin_barrier(void);
+/* Get the ms until a barrier is due, INT_MAX = none is. */
+int reads_wait_time(void);
 /* Returns true if a barrier was reached since the last call. Sets the time that it has taken. */
 bool reads_confirmed(uint64_t *silence);
 bool reads_can_serve(void);
