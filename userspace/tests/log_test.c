@@ -328,13 +328,20 @@ static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r
 	return 0;
 }
 
+static bool has_all_barriers(const struct paxosnl_channel *ch)
+{
+	return ch->barriers - MAX(ch->reached, ch->dropped) == PAXOS_CHANNEL_BARRIERS_MAX;
+}
+
 static int channel_turn(struct paxosnl_channel *ch, struct paxos_channel_turn *t)
 {
 	const uint32_t flags = t->status.flags;
 
 	if (t->parts & PAXOS_TURN_ENTER && paxosnl_channel_enter(named, &t->enter))
 		t->failed |= PAXOS_TURN_ENTER;
-	if (t->parts & PAXOS_TURN_BARRIER)
+	if (t->parts & PAXOS_TURN_BARRIER && has_all_barriers(ch))
+		t->failed |= PAXOS_TURN_BARRIER;
+	else if (t->parts & PAXOS_TURN_BARRIER)
 		t->barrier = ++ch->barriers;
 	channel_status(ch, &t->status);
 	t->status.flags = flags;
@@ -362,6 +369,8 @@ int __wrap_paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request
 		return channel_read(ch, call);
 	if (request == PAXOS_CHANNEL_STATUS)
 		channel_status(ch, call);
+	else if (!b->number && has_all_barriers(ch))
+		return -EAGAIN;
 	else if (!b->number)
 		b->number = ++ch->barriers;
 	else
@@ -1850,6 +1859,24 @@ static void barrier_outlasts_the_timeout_of_another(void)
 	check(brief == PAXOSNL_NOT_KNOWN && patient == PAXOSNL_OK);
 }
 
+static void refused_barrier_begins_when_another_is_reached(void)
+{
+	enum paxosnl_status status[PAXOS_CHANNEL_BARRIERS_MAX + 1];
+	int i;
+
+	begin();
+	nodes[0].cut = true;
+	for (i = 0; i <= PAXOS_CHANNEL_BARRIERS_MAX; i++) {
+		status[i] = PAXOSNL_FAILED;
+		check(!paxosnl_log_barrier(at(0), keep_status, &status[i]));
+		check(!paxosnl_log_run(at(0), 0));
+	}
+	nodes[0].cut = false;
+	for (i = 0; i < 2; i++)
+		check(!paxosnl_log_run(at(0), 0));
+	check(status[PAXOS_CHANNEL_BARRIERS_MAX] == PAXOSNL_OK);
+}
+
 /* The node is cut off after the news of a decision, so the barrier has no result. */
 static void decision_does_not_end_a_barrier(void)
 {
@@ -2067,8 +2094,10 @@ static void run_all(void)
 	run(holder_learns_of_its_expiry_from_a_snapshot);
 	run(each_lock_is_renewed_at_its_own_time);
 	run(decision_does_not_end_a_barrier);
-	if (reads)
+	if (reads) {
 		run(barrier_outlasts_the_timeout_of_another);
+		run(refused_barrier_begins_when_another_is_reached);
+	}
 	run(barrier_of_a_deleted_group_is_not_known);
 	run(holder_whose_claim_has_another_token_loses_the_lock);
 	run(waiter_that_has_expired_joins_again);

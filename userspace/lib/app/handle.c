@@ -515,6 +515,7 @@ static uint32_t log_status_flags(const struct paxosnl_log *log)
 static void log_note_news(struct paxosnl_log *log, const struct paxos_channel_status *s)
 {
 	struct log_barrier *b;
+	bool has_room = false;
 
 	if (!(s->state & PAXOS_CHANNEL_NEWS))
 		return;
@@ -525,7 +526,11 @@ static void log_note_news(struct paxosnl_log *log, const struct paxos_channel_st
 			continue;
 		b->reached = true;
 		b->instance = s->barrier_instance;
+		has_room = true;
 	}
+	/* Barriers that found the channel full need not wait for the end of their pause. */
+	for (b = log->barriers; has_room && b; b = b->next)
+		b->begin_at = 0;
 }
 
 /* The barriers begin first, because some are reached at once. */
