@@ -39,19 +39,23 @@ new_journal() {
 	paxosctl journal create "$journals$1" size 8M force
 }
 
-# durable_cluster: create a new group of three voters. Each voter has a journal on its own disk.
-durable_cluster() {
+# durable_cluster_of NODE...: create a new group. Each voter has a journal on its own disk.
+durable_cluster_of() {
 	local i
 
 	delete_groups
-	for i in 1 2 3; do
+	for i; do
 		disk $i
 		new_journal $i
 	done
-	cluster "1 2 3" "" "${small[@]}"
-	for i in 1 2 3; do
+	cluster "$*" "" "${small[@]}"
+	for i; do
 		ctl $i group show "$group" batch >"$work/conf.$i"
 	done
+}
+
+durable_cluster() {
+	durable_cluster_of 1 2 3
 }
 
 # stop NODE...
