@@ -189,6 +189,41 @@ static void put_notices(const struct paxos_core *core)
 		put(core->peer[i].stream.told << 32 | core->peer[i].stream.noticed);
 }
 
+static void put_questions(const struct paxos_core *core)
+{
+	const struct paxos_questions *all = &core->questions;
+	const struct paxos_barrier *b;
+	u64 serial;
+
+	put(mem.reads.begun << 1 | mem.reads.repeated);
+	put(all->asked << 32 | all->answered << 2 | all->kept << 1 | all->polls_fail);
+	put(all->ballot);
+	for (serial = all->answered + 1; serial <= all->asked; serial++)
+		put(all->ring[serial].loyal << 32 | all->ring[serial].point);
+	for (b = core->barriers.first; b; b = b->next)
+		put(b->question << 32 | b->cookie << 16 | b->point);
+	put(0);
+}
+
+static void put_confirmations(const struct paxos_core *core)
+{
+	const struct paxos_grant *g = &core->grant;
+	unsigned int i;
+
+	put(mem.reads.reported.client);
+	put(core->leader.last_ballot);
+	put(g->first << 32 | g->announce.waiting << 16 | g->reads.members << 1 | g->proved);
+	put(min(g->heartbeat.number, mem.reads.last_beat + 1));
+	put(min(g->reads.exchange, mem.reads.last_beat + 1));
+	for (i = 0; i < setup.nodes; i++) {
+		put(g->heartbeat.answered[i]);
+		if (!(g->reads.members >> i & 1))
+			continue;
+		put(core->read[i].number);
+		put(core->read[i].point << 32 | min(core->read[i].beat, mem.reads.last_beat + 1));
+	}
+}
+
 static void put_core(const struct paxos_core *core)
 {
 	put((u64)core->state << 8 | core->config.incarnation[1]);
@@ -209,6 +244,10 @@ static void put_core(const struct paxos_core *core)
 		put_fast(core);
 	if (setup.pairs)
 		put_notices(core);
+	if (setup.reading) {
+		put_questions(core);
+		put_confirmations(core);
+	}
 }
 
 /* Sort the promises by node, because their order makes no difference. */
@@ -294,7 +333,7 @@ u32 canon_claims(void)
 	for (s = 1; s <= log->top; s++) {
 		const struct paxos_slot *slot = paxos_log_find(log, s);
 
-		if (s > 4)
+		if (s > INSTANCES)
 			die("more than four instances");
 		if (!slot || !slot->chosen)
 			continue;

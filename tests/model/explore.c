@@ -19,6 +19,10 @@
  *			then be 0
  *	pairs		if 1, node 1 leads and submits a value, and the followers count pairs. Its
  *			digit in "rounds" must be 0, and so must that of one follower.
+ *	reads		with pairs or fast: reads that begin at each node, one digit for each node
+ *	heir		with reads and pairs: the node that may take over the lead
+ *	beats		heartbeats with which a leader may confirm reads; if not 0, a question may
+ *			time out once at each node
  *	messages	voting, refusing, deciding, learning, greeting, returning or all (default:
  *			all except HELLO and INIT)
  *	durable		nodes with a journal
@@ -128,26 +132,32 @@ static bool add(const u32 *state, u32 parent)
 	return true;
 }
 
-/* Collect the messages that the other nodes have sent to @node. */
-static void collect(const u32 *state, unsigned int node, u64 heard[WORDS])
+/* Collect the messages that the other nodes have sent to @node, and what a read has to cover. */
+static void collect(const u32 *state, unsigned int node, struct offer *offer)
 {
-	u32 w, words = (message_count() - 1) / 64 + 1;
+	u32 w, words = (message_count() - 1) / 64 + 1, claims = 0, read = EVENT_READ;
 	unsigned int i;
 
-	memset(heard, 0, WORDS * sizeof(*heard));
+	memset(offer, 0, sizeof(*offer));
 	for (i = 0; i < setup.nodes; i++) {
 		const struct history *h = history_get(node_get(state[i])->history);
 
+		claims |= node_get(state[i])->claims;
 		for (w = 0; i != node && w < words; w++)
-			heard[w] |= h->to[node][w];
+			offer->heard[w] |= h->to[node][w];
 	}
+	for (; claims; claims >>= 8)
+		read++;
+	offer->specials = ((1U << EVENT_READ) - 1) | 1U << read;
 }
 
-static bool may_happen(u32 event, const u64 *heard)
+static bool may_happen(u32 event, const struct offer *offer)
 {
 	u32 message = event - EVENT_MESSAGE;
 
-	return event < EVENT_MESSAGE || heard[message / 64] >> message % 64 & 1;
+	if (event < EVENT_MESSAGE)
+		return offer->specials >> event & 1;
+	return offer->heard[message / 64] >> message % 64 & 1;
 }
 
 static void check(const u32 *state, unsigned int node, u32 before)
@@ -200,6 +210,10 @@ static void print_event(unsigned int number, u32 state, u32 event)
 		[EVENT_CRASH] = "crashes, and restarts with its durable records",
 		[EVENT_GUESS] = "a program submits a value",
 		[EVENT_OVERDUE] = "stops waiting for a fast quorum",
+		[EVENT_CAMPAIGN] = "prepares a ballot for all instances",
+		[EVENT_INHERIT] = "begins to lead",
+		[EVENT_REPEAT] = "its question times out",
+		[EVENT_READ ... EVENT_MESSAGE - 1] = "a read begins",
 	};
 	u8 id = node_get(state)->id;
 	const u32 *list;
@@ -216,13 +230,13 @@ static void print_event(unsigned int number, u32 state, u32 event)
 	printf("\n");
 }
 
-static u32 event_between(u32 from, u32 to, const u64 *heard)
+static u32 event_between(u32 from, u32 to, const struct offer *offer)
 {
-	const struct node *node = node_expand(from, heard);
+	const struct node *node = node_expand(from, offer);
 	u32 i;
 
 	for (i = 0; i < node->hops; i++)
-		if (node->hop[i].to == to && may_happen(node->hop[i].event, heard))
+		if (node->hop[i].to == to && may_happen(node->hop[i].event, offer))
 			return node->hop[i].event;
 	die("no event leads to this state");
 }
@@ -231,7 +245,7 @@ static u32 event_between(u32 from, u32 to, const u64 *heard)
 static unsigned int print_path(u32 id)
 {
 	const u32 *state = state_at(id), *before;
-	u64 heard[WORDS];
+	struct offer offer;
 	unsigned int i, number;
 
 	if (!id)
@@ -240,15 +254,15 @@ static unsigned int print_path(u32 id)
 	before = state_at(state[setup.nodes]);
 	for (i = 0; before[i] == state[i]; i++)
 		;
-	collect(before, i, heard);
-	print_event(number, before[i], event_between(before[i], state[i], heard));
+	collect(before, i, &offer);
+	print_event(number, before[i], event_between(before[i], state[i], &offer));
 	return number;
 }
 
 static bool expand(u32 id)
 {
 	u32 state[NODES_MAX];
-	u64 heard[WORDS];
+	struct offer offer;
 	unsigned int i;
 	u32 k;
 
@@ -257,14 +271,14 @@ static bool expand(u32 id)
 		const struct node *node;
 		u32 before = state[i];
 
-		collect(state, i, heard);
-		node = node_expand(before, heard);
+		collect(state, i, &offer);
+		node = node_expand(before, &offer);
 		if (verdict[0]) {
 			print_event(print_path(id) + 1, before, node_bad_event);
 			return false;
 		}
 		for (k = 0; k < node->hops; k++) {
-			if (!may_happen(node->hop[k].event, heard))
+			if (!may_happen(node->hop[k].event, &offer))
 				continue;
 			steps++;
 			state[i] = node->hop[k].to;
@@ -366,6 +380,18 @@ static void set_rounds(const char *text)
 	}
 }
 
+static void set_reads(const char *text)
+{
+	unsigned int i;
+
+	for (i = 0; text[i]; i++) {
+		if (i == NODES_MAX || text[i] < '0' || text[i] > '0' + READS)
+			die("explore: invalid reads: expected 0 to %d for each node", READS);
+		setup.reads[i] = (u8)(text[i] - '0');
+	}
+	setup.reading = true;
+}
+
 static void set_types(const char *text)
 {
 	const u32 voting = 1U << PAXOS_WIRE_PREPARE | 1U << PAXOS_WIRE_PROMISE |
@@ -426,6 +452,12 @@ static void set(const char *key, const char *value)
 		setup.fast = node_set(value);
 	else if (!strcmp(key, "pairs"))
 		setup.pairs = number(value);
+	else if (!strcmp(key, "reads"))
+		set_reads(value);
+	else if (!strcmp(key, "heir"))
+		setup.heir = (u8)number(value);
+	else if (!strcmp(key, "beats"))
+		setup.beats = (u8)number(value);
 	else if (!strcmp(key, "limit"))
 		setup.limit = (u32)number(value);
 	else if (!strcmp(key, "twins"))
@@ -468,7 +500,13 @@ int main(int argc, char **argv)
 		die("explore: with fast, node 1 must have no rounds, and no submitter may crash");
 	if (setup.pairs && (setup.rounds[0] || setup.fast))
 		die("explore: with pairs, node 1 must have no rounds, and no node may be fast");
-	if (setup.fast)
+	if (setup.reading && (!has_leader() || setup.crash))
+		die("explore: reads need pairs or fast, and no node may crash");
+	if (setup.heir && (!setup.reading || !setup.pairs))
+		die("explore: an heir needs reads and pairs");
+	if (setup.reading)
+		setup.types |= 1U << PAXOS_WIRE_BARRIER | 1U << PAXOS_WIRE_HEARTBEAT;
+	if (setup.fast || setup.reading)
 		setup.pinned = FAST_INSTANCE;
 	node_bootstrap(first);
 	make_room();
@@ -483,7 +521,9 @@ int main(int argc, char **argv)
 	       moves, message_count());
 	if (setup.twins)
 		printf("; %u steps checked with a twin", twins);
-	if (setup.pairs)
+	if (setup.reading)
+		reads_report(complete);
+	else if (setup.pairs)
 		report_pairs(complete);
 	if (!(history_chosen() >> 8 * !!setup.fast) && complete)
 		violated("no value was chosen in any state, so the search proves nothing");

@@ -14,9 +14,7 @@
 
 #include "model.h"
 
-#define OWNER		1
 #define WAKE		1000	/* time of the proposer's timer */
-#define NEVER		(U64_MAX / 2)
 
 struct memory mem;
 u32 sent[SENT_MAX];
@@ -64,6 +62,8 @@ void memory_boot(u8 node, u8 starts)
 	};
 	unsigned int i;
 
+	if (setup.reading)
+		config.release.features |= PAXOS_FEATURE_POLL;
 	memset(&mem, 0, sizeof(mem));
 	give_chunks();
 	paxos_core_init(&mem.core, &config, &mem.pool, mem.dir, 1, true, NOW);
@@ -104,7 +104,7 @@ static void take_message(const struct paxos_out *out)
 	u8 self = mem.core.config.node;
 	u8 to;
 
-	if (!(setup.types & 1U << out->msg.type))
+	if (!(setup.types & 1U << out->msg.type) || reads_loses(&out->msg))
 		return;
 	/*
 	 * After the group is initialized, keep a HELLO only if its sender has restarted without its
@@ -144,6 +144,7 @@ static void take_note(const struct paxos_note *note)
 	if (note->type != PAXOS_NOTE_PROMISE && note->type != PAXOS_NOTE_REFUSED &&
 	    note->type != PAXOS_NOTE_CHOSEN)
 		return;
+	reads_note(note);
 	/* Drop the note if the proposer would ignore it. */
 	if (p->phase == PROPOSER_IDLE ||
 	    (note->type != PAXOS_NOTE_CHOSEN && note->ballot != p->ballot.ballot))
@@ -186,6 +187,9 @@ void memory_step(struct paxos_event *ev)
 		take_message(&ob.out[i]);
 	for (i = 0; i < ob.n_notes; i++)
 		take_note(&ob.note[i]);
+	reads_check(ob.barriers);
+	reads_check(mem.core.barriers.first);
+	ob.barriers = NULL;
 	if (ob.done)
 		paxos_value_put(ob.done->value);
 	paxos_outbox_release(&ob);
@@ -427,25 +431,27 @@ static void become_durable(void)
 }
 
 /*
- * Make the current node the leader, in two calls. The first call, without @grant, prepares a ballot
- * for all instances. The second call, with @grant, lets the node lead with that ballot.
+ * Make the current node the leader, in two calls. The first call, with @first 0, prepares a ballot
+ * for all instances. The second call lets the node lead with that ballot from instance @first on.
  */
-void memory_lead(bool grant)
+void memory_lead(u64 first)
 {
 	struct paxos_event ev = {
 		.type = PAXOS_EVENT_HAND_OUT,
 		.hand_out = { .proposal = &mem.proposal[0], .owner = OWNER },
 	};
 
-	if (grant) {
+	if (first) {
 		ev = (struct paxos_event){
-			.type = PAXOS_EVENT_GRANT, .grant = { OWNER, mem.proposal[0].ballot, 1 },
+			.type = PAXOS_EVENT_GRANT,
+			.grant = { OWNER, mem.proposal[0].ballot, first },
 		};
 	} else {
 		memory_step(&ev);
 		mem.taken[0] = true;
 		ev = (struct paxos_event){
-			.type = PAXOS_EVENT_PREPARE, .prepare = { OWNER, ev.ballot, 1, 1, false },
+			.type = PAXOS_EVENT_PREPARE,
+			.prepare = { OWNER, ev.ballot, 1, mem.core.log.prefix + 1, false },
 		};
 	}
 	memory_step(&ev);
@@ -453,9 +459,17 @@ void memory_lead(bool grant)
 		die("node %u cannot lead: %s", mem.core.config.node, ev.why);
 }
 
-static void submit_value(void)
+void memory_submit(u64 sequence)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_SUBMIT, .submit = { &mem.submission, 1 } };
+
+	mem.submission = (struct paxos_submission){ .owner = OWNER };
+	mem.submission.value = memory_value(mem.core.config.node, sequence);
+	memory_step(&ev);
+}
+
+static void submit_value(void)
+{
 	/*
 	 * The node's proposer uses sequence 1, so the submitted value gets sequence 2. The
 	 * exception is the node whose id is PROPOSERS_MAX. With sequence 2, value_index() would
@@ -464,9 +478,7 @@ static void submit_value(void)
 	const u64 sequence = mem.core.config.node < PROPOSERS_MAX ? 2 : 1;
 
 	mem.guesses = false;
-	mem.submission.owner = OWNER;
-	mem.submission.value = memory_value(mem.core.config.node, sequence);
-	memory_step(&ev);
+	memory_submit(sequence);
 }
 
 void memory_event(u32 event)
@@ -504,6 +516,9 @@ void memory_event(u32 event)
 		mem.core.grant.fast.due_at = NOW;
 		tick.now = NOW;
 		memory_step(&tick);
+		break;
+	case EVENT_CAMPAIGN ... EVENT_MESSAGE - 1:
+		reads_event(event);
 		break;
 	default:
 		receive_message(event - EVENT_MESSAGE);
@@ -580,6 +595,7 @@ void memory_normalize(void)
 	if (has_leader())
 		normalize_leader(core);
 	normalize_proposer();
+	reads_normalize();
 }
 
 /*
@@ -661,7 +677,7 @@ u32 memory_specials(void)
 {
 	const struct proposer *p = &mem.proposer;
 	const struct paxos_core *core = &mem.core;
-	u32 events = 0;
+	u32 events = reads_specials();
 
 	if (!mem.started && mem.rounds && core->state == PAXOS_STATE_VOTING)
 		events |= 1U << EVENT_START;

@@ -91,7 +91,7 @@ const char *ballot_text(u64 ballot)
  */
 unsigned int value_index(const struct paxos_vid *id)
 {
-	if (!id->client && id->digest && setup.fast)
+	if (!id->client && id->digest && has_leader())
 		return 2 * PROPOSERS_MAX;
 	if (!id->client || id->client > PROPOSERS_MAX || !id->sequence || id->sequence > 2)
 		return 0;
@@ -104,7 +104,7 @@ const char *value_text(const struct paxos_vid *id)
 		"a value that was never proposed", "A", "A'", "B", "B'", "C", "C'", "D", "D'",
 	};
 
-	return !id->client && setup.fast ? "no-op" : text[value_index(id)];
+	return !id->client && has_leader() ? "no-op" : text[value_index(id)];
 }
 
 static int put_entries(char *s, size_t size, const struct paxos_msg *msg)
@@ -142,6 +142,8 @@ const char *message_text(u32 id)
 	case PAXOS_WIRE_ACCEPTED:
 	case PAXOS_WIRE_REFUSED:
 	case PAXOS_WIRE_DECIDED:
+	case PAXOS_WIRE_HEARTBEAT:
+	case PAXOS_WIRE_BARRIER:
 	case PAXOS_WIRE_ANY:
 	case PAXOS_WIRE_FAST_ACCEPT:
 		/* All these messages begin with their ballot. */
@@ -153,6 +155,11 @@ const char *message_text(u32 id)
 	}
 	if (msg->type == PAXOS_WIRE_ACCEPT && msg->accept.voted)
 		n += snprintf(text + n, sizeof(text) - (size_t)n, ", VOTED");
+	if (msg->type == PAXOS_WIRE_BARRIER)
+		n += snprintf(text + n, sizeof(text) - (size_t)n, ", %s %04x%s%s",
+			      msg->barrier.answer ? "answer" : "question", (u16)msg->barrier.number,
+			      msg->barrier.poll ? ", POLL" : "",
+			      msg->barrier.loyal ? ", LOYAL" : "");
 	if (msg->type == PAXOS_WIRE_REFUSED)
 		n += snprintf(text + n, sizeof(text) - (size_t)n, ", promised %s, reason %u",
 			      ballot_text(msg->refused.highest), msg->refused.reason);

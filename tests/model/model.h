@@ -25,9 +25,13 @@
 #define SMALLS		16	/* small chunks in a node's pool */
 #define LETTERS		12	/* notes that may wait for a proposer */
 #define VOTES		4	/* votes in a note, at most */
+#define READS		2	/* reads at one node, at most */
+#define INSTANCES	4
 
 #define FAST_INSTANCE	2	/* instance 1 holds the new leader's no-op */
 
+#define OWNER		1
+#define NEVER		(U64_MAX / 2)
 #define NOW		1000000	/* time in ms that all clocks show; it never advances */
 
 /**
@@ -55,6 +59,10 @@
  * @fast: nodes that submit a value, bit node - 1 for each. If not 0, node 1 leads and has opened a
  *	span of one instance, FAST_INSTANCE.
  * @pairs: the nodes have PAXOS_FEATURE_PAIR, and node 1 leads and submits a value
+ * @reads: for each node, how many reads may begin there. Instance 1 is then decided at the start.
+ * @reading: some node has @reads
+ * @heir: node that may take over the lead, 0 = none
+ * @beats: heartbeats with which each leader may confirm reads
  * @limit: number of states after which the search stops
  * @twins: check that memories with the same canonical form (see canon.c) behave in the same way
  */
@@ -75,6 +83,10 @@ struct setup {
 	u8 quorum_2;
 	u64 fast;
 	bool pairs;
+	u8 reads[NODES_MAX];
+	bool reading;
+	u8 heir;
+	u8 beats;
 	u32 limit;
 	bool twins;
 };
@@ -97,6 +109,11 @@ static inline bool has_leader(void)
  * @EVENT_CRASH: the node crashes and restarts
  * @EVENT_GUESS: a program submits a value
  * @EVENT_OVERDUE: the leader stops waiting for a fast quorum
+ * @EVENT_CAMPAIGN: the heir prepares a ballot for all instances
+ * @EVENT_INHERIT: the heir begins to lead
+ * @EVENT_REPEAT: the answer to a question is overdue
+ * @EVENT_READ: a read begins; the event is EVENT_READ plus the highest instance that any node
+ *	knows as chosen
  * @EVENT_MESSAGE: the node receives a message; the event is EVENT_MESSAGE plus the number of the
  *	message
  */
@@ -110,13 +127,33 @@ enum event {
 	EVENT_CRASH,
 	EVENT_GUESS,
 	EVENT_OVERDUE,
-	EVENT_MESSAGE,
+	EVENT_CAMPAIGN,
+	EVENT_INHERIT,
+	EVENT_REPEAT,
+	EVENT_READ,
+	EVENT_MESSAGE = EVENT_READ + INSTANCES + 1,
 };
 
 /* A note on its way to the proposer, with its own copy of the votes. */
 struct letter {
 	struct paxos_note note;
 	struct paxosnl_vote vote[VOTES];
+};
+
+/**
+ * struct reads - the reads of a node, and its part in a change of the leader
+ * @barrier: memory for the reads; each cookie is the instance that the point has to cover
+ * @begun: number of reads so far
+ * @repeated: EVENT_REPEAT has happened
+ * @last_beat: this node's heartbeats with higher numbers are lost
+ * @reported: the old leader's value, if a promise has reported it to the heir
+ */
+struct reads {
+	struct paxos_barrier barrier[READS];
+	u8 begun;
+	bool repeated;
+	u64 last_beat;
+	struct paxos_vid reported;
 };
 
 /**
@@ -129,6 +166,7 @@ struct letter {
  * @proposer: the node's proposer
  * @submission: memory for the submitted value
  * @guesses: EVENT_GUESS is still to happen at this node
+ * @reads: see reads.c
  * @letter: notes that the proposer has not received yet
  * @letters: number of notes in @letter
  * @started: EVENT_START has happened, so the proposer has got its value
@@ -151,6 +189,7 @@ struct memory {
 	struct proposer proposer;
 	struct paxos_submission submission;
 	bool guesses;
+	struct reads reads;
 	struct letter letter[LETTERS];
 	u32 letters;
 	bool started;
@@ -171,7 +210,8 @@ extern struct memory mem;
 void memory_boot(u8 node, u8 starts);
 struct paxos_value *memory_value(u64 client, u64 sequence);
 void memory_step(struct paxos_event *ev);
-void memory_lead(bool grant);
+void memory_lead(u64 first);
+void memory_submit(u64 sequence);
 void memory_event(u32 event);
 void memory_normalize(void);
 void memory_scrub(void);
@@ -183,6 +223,15 @@ u32 memory_specials(void);
 extern u32 sent[SENT_MAX];
 extern u32 n_sent;
 void send_message(u32 message);
+
+/* reads.c */
+u32 reads_specials(void);
+void reads_event(u32 event);
+void reads_note(const struct paxos_note *note);
+bool reads_loses(const struct paxos_msg *msg);
+void reads_check(const struct paxos_barrier *b);
+void reads_normalize(void);
+void reads_report(bool complete);
 
 /* canon.c */
 #define CANON_MAX	1024

@@ -331,22 +331,17 @@ static bool is_irrelevant(u32 state, u32 message)
 	       m->starts == 1 && owns[nodes[state].own].starts == 1;
 }
 
-/*
- * Find all events that can change this state, and add them to its hops. @heard has one bit for each
- * message that was sent to the node. Returns the state.
- */
-const struct node *node_expand(u32 state, const u64 *heard)
+/* Add the events of @offer that change this state to its hops. Returns the state. */
+const struct node *node_expand(u32 state, const struct offer *offer)
 {
-	u32 w, specials;
+	u32 w, specials = offer->specials & ~nodes[state].asked_specials;
 
-	if (!nodes[state].asked_specials) {
-		nodes[state].asked_specials = true;
-		for (specials = owns[nodes[state].own].specials; specials && !verdict[0];
-		     specials &= specials - 1)
-			try_event(state, (u32)__builtin_ctz(specials));
-	}
+	nodes[state].asked_specials |= specials;
+	for (specials &= owns[nodes[state].own].specials; specials && !verdict[0];
+	     specials &= specials - 1)
+		try_event(state, (u32)__builtin_ctz(specials));
 	for (w = 0; w <= (message_count() - 1) / 64; w++) {
-		u64 news = heard[w] & ~nodes[state].asked[w];
+		u64 news = offer->heard[w] & ~nodes[state].asked[w];
 
 		nodes[state].asked[w] |= news;
 		for (; news && !verdict[0]; news &= news - 1) {
@@ -437,16 +432,30 @@ static void queue_sent(void)
 
 static void elect_leader(void)
 {
-	int grant;
+	u64 first;
 
-	for (grant = 0; grant < 2; grant++) {
+	for (first = 0; first < 2; first++) {
 		mem = base[0];
 		n_sent = 0;
-		memory_lead(grant);
+		memory_lead(first);
 		queue_sent();
 		exchange(0);
 	}
 	prologue = message_count();
+}
+
+/* The leader sends DECIDED only when a timer expires, so pass it to each node directly. */
+static void announce_first_instance(void)
+{
+	const struct paxos_decided first = { base[0].core.grant.ballot, 1, 1 };
+	u8 node;
+
+	for (node = 1; node <= setup.nodes; node++) {
+		mem = base[node - 1];
+		paxos_learner_decided(&mem.core, 1, &first, NULL);
+		paxos_log_advance(&mem.core.log, mem.core.descent.origin, 0);
+		base[node - 1] = mem;
+	}
 }
 
 /*
@@ -460,22 +469,22 @@ static void open_span(void)
 	for (node = 1; node <= setup.nodes; node++)
 		base[node - 1].core.log.limit = FAST_INSTANCE;
 	elect_leader();
-	for (node = 1; node <= setup.nodes; node++) {
-		struct paxos_slot *slot;
-
-		mem = base[node - 1];
-		slot = paxos_log_find(&mem.core.log, 1);
-		if (mem.core.fast.span.upto != FAST_INSTANCE || !slot)
+	for (node = 1; node <= setup.nodes; node++)
+		if (base[node - 1].core.fast.span.upto != FAST_INSTANCE)
 			die("node %u has no span", node);
-		/*
-		 * The leader's no-op in instance 1 is chosen, but the leader sends DECIDED only
-		 * when a timer expires. So pass the decision to each node directly.
-		 */
-		paxos_learner_decided(&mem.core, 1, &(struct paxos_decided){ slot->vbal, 1, 1 },
-				      NULL);
-		paxos_log_advance(&mem.core.log, mem.core.descent.origin, 0);
-		base[node - 1] = mem;
-	}
+	announce_first_instance();
+}
+
+/* A leader answers no read before it has decided a value. */
+static void prove_leader(void)
+{
+	mem = base[0];
+	n_sent = 0;
+	memory_submit(1);
+	queue_sent();
+	exchange(0);
+	prologue = message_count();
+	announce_first_instance();
 }
 
 static void init(void)
@@ -509,6 +518,8 @@ static void start_group(void)
 		open_span();
 	else if (setup.pairs)
 		elect_leader();
+	if (setup.pairs && setup.reading)
+		prove_leader();
 	setup.types = types;
 	for (node = 1; node <= setup.nodes; node++)
 		if (base[node - 1].core.state != (setup.voters & paxos_node_bit(node) ?
@@ -537,6 +548,7 @@ void node_bootstrap(u32 first[NODES_MAX])
 		mem.initialized = true;
 		mem.rounds = node > PROPOSERS_MAX ? 0 : (u8)setup.rounds[node - 1];
 		mem.guesses = setup.fast ? setup.fast & bit : setup.pairs && node == 1;
+		mem.reads.last_beat = max(mem.core.grant.heartbeat.number, 1ULL) + setup.beats;
 		mem.crashes = !!(setup.crash & bit);
 		mem.core.volatile_store = !(setup.durable & bit);
 		mem.submitted = mem.core.record;
