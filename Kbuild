@@ -47,12 +47,14 @@ paxos-core := \
 	kmod/core/replica/pull.o \
 	kmod/core/replica/rekey.o \
 	kmod/core/replica/supply.o \
+	kmod/core/request/arrival.o \
 	kmod/core/request/barrier.o \
 	kmod/core/request/forward.o \
 	kmod/core/request/intake.o \
 	kmod/core/request/proposal.o \
 	kmod/core/request/question.o \
 	kmod/core/request/tally.o \
+	kmod/core/request/transmit.o \
 	kmod/core/state/flow.o \
 	kmod/core/state/log.o \
 	kmod/core/state/membership.o \

@@ -140,8 +140,10 @@ static struct paxos_need find_need(const struct paxos_core *core, const struct p
 	case PAXOS_WIRE_SUBMIT:
 		if (msg->submit.answer || msg->submit.ballot != core->leader.ballot)
 			break;
-		need.kind = PAXOS_NEED_NUMBERS;
-		need.number = msg->submit.number > msg->submit.base ? msg->submit.number : 0;
+		need.kind = msg->submit.keep ? PAXOS_NEED_ARRIVAL : PAXOS_NEED_NUMBERS;
+		need.bytes = msg->entry[0].offset;
+		if (msg->submit.number > msg->submit.base || need.bytes)
+			need.number = msg->submit.number;
 		break;
 	}
 	return need;
@@ -176,6 +178,27 @@ static bool has_log(const struct paxos_log *log, const struct paxos_need *need)
 	return r->reach >= bytes / 8 || has_fragment(r->missing, bytes);
 }
 
+/* With KEEP, a FRAGMENT is a repair, which follows nothing. */
+static bool has_submitted(const struct paxos_intake *in, const struct paxos_need *need)
+{
+	const struct paxos_arrival *a = in->first;
+
+	return in->keeps || (a && fold_id(&a->bytes.value->id) == need->number &&
+			     has_fragment(a->bytes.missing, need->bytes));
+}
+
+static bool has_arrival(const struct paxos_intake *in, const struct paxos_need *need)
+{
+	const u64 before = need->number - !need->bytes;
+	const struct paxos_arrival *last = in->last;
+
+	if (!need->number || before < in->expected || (last && before < last->number))
+		return true;
+	if (!last || before > last->number)
+		return false;
+	return last->ended || (need->bytes && last->bytes.reach >= need->bytes / 8);
+}
+
 static bool is_met(const struct paxos_core *core, u8 node, const struct paxos_need *need)
 {
 	const struct paxos_intake *in = &core->intake[node - 1];
@@ -190,8 +213,9 @@ static bool is_met(const struct paxos_core *core, u8 node, const struct paxos_ne
 	case PAXOS_NEED_NUMBERS:
 		return need->number <= in->expected;
 	case PAXOS_NEED_SUBMITTED:
-		return in->value && fold_id(&in->value->id) == need->number &&
-		       has_fragment(in->missing, need->bytes);
+		return has_submitted(in, need);
+	case PAXOS_NEED_ARRIVAL:
+		return has_arrival(in, need);
 	default:
 		return has_log(&core->log, need);
 	}

@@ -271,6 +271,7 @@ static void any_heartbeat(struct paxos_msg *m)
 	FLAG(m->heartbeat, resign);
 	FLAG(m->heartbeat, full);
 	ANY(m->heartbeat, successor);
+	show("flush", m->heartbeat.flush = draw() & 0xffffff);
 	any_decided(&m->heartbeat.decided);
 }
 
@@ -371,6 +372,7 @@ static void any_body(struct paxos_msg *m)
 		FLAG(m->submit, answer);
 		FLAG(m->submit, full);
 		FLAG(m->submit, again);
+		FLAG(m->submit, keep);
 		return any_entries(m);
 	case PAXOS_WIRE_ANY:
 		ANY(m->any, ballot);

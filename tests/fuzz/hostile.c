@@ -350,6 +350,9 @@ static void fill_submit(struct cluster *c, struct host *host, struct paxos_msg *
 	m->submit.full = (op->d & 1) && (op->a & 2);
 	m->submit.again = !(op->d & 1) && (op->a & 2);
 	m->submit.base = op->d & 1 ? 0 : op->a & 4 ? 1 : m->submit.number;
+	m->submit.keep = !m->submit.full && (op->a & 32);
+	if (m->submit.keep && m->submit.answer && (op->a & 4))
+		m->submit.base = m->submit.number / 2;
 }
 
 /* Fill the fields of the message except its entries. */

@@ -927,8 +927,6 @@ void cluster_do(struct cluster *c, u8 id, struct paxos_event *ev)
 	u32 bits;
 
 	ev->now = c->now;
-	if (c->holds)
-		node->core.now_ns = 1000000 * c->now;
 	if (c->liveness_on) {
 		for (i = 0; i < c->n; i++)
 			c->heard[i] = c->liveness[id - 1][i].heard;

@@ -31,6 +31,7 @@ static u32 send_step(struct cluster_node *node)
 	const u64 to = paxos_node_bit(2);
 	u32 n = 0;
 
+	core->now_ns = 1000000 * core->now;
 	core->flows.queued = node->queued;
 	core->flows.measured = 0;
 	for (; paxos_flow_open(core, to, node->ob); n++)
@@ -49,6 +50,7 @@ static u32 send_round(struct cluster_node *node, u32 rtt)
 	while (n < ROUND_MAX && (more = send_step(node)))
 		n += more;
 	node->core.now += rtt;
+	node->core.now_ns = 1000000 * node->core.now;
 	while (nonce < node->core.nonce)
 		paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, ++nonce);
 	return n;
@@ -177,6 +179,7 @@ static void late_first_answer_is_measured_again(struct kunit *test)
 	f->n_marks = 0;
 	paxos_flow_asked(core, paxos_node_bit(1));
 	core->now += 700;
+	core->now_ns = 1000000 * core->now;
 	paxos_flow_answered(core, 1, PAXOS_WIRE_HELLO, core->nonce);
 	KUNIT_EXPECT_GT(test, paxos_flow_timeout(core, f), 2000);
 	cluster_pass(c, 4000);

@@ -1093,7 +1093,8 @@ static void prepare_is_not_repeated_before_its_promise_is_durable(struct kunit *
 	cluster_tick(node, 100);
 	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 0);
 	cluster_durable(node, node->core.record, 0);
-	cluster_tick(node, 200);
+	/* The voters' disks may be as slow as this one. */
+	cluster_tick(node, 100 + PAXOS_RETRY_MS + paxos_flush_us(&node->core) / 1000);
 	KUNIT_EXPECT_GE(test, cluster_outs(node, PAXOS_WIRE_PREPARE), 1);
 }
 

@@ -279,7 +279,7 @@ static void fragment_of_another_value_is_refused(struct kunit *test)
 	msg.submit.number = number;
 	msg.submit.base = number;
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, &msg), PAXOS_REASON_OK);
-	KUNIT_ASSERT_EQ(test, core->intake[1].missing, 3);
+	KUNIT_ASSERT_EQ(test, core->intake[1].first->bytes.missing, 3);
 	entry.ballot = core->grant.ballot;
 	entry.carried = true;
 	msg.type = PAXOS_WIRE_FRAGMENT;
@@ -296,10 +296,10 @@ static void fragment_of_another_value_is_refused(struct kunit *test)
 	entry.kind = PAXOS_KIND_VALUE;
 	entry.id = longer->id;
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, &msg), PAXOS_REASON_UNWANTED);
-	KUNIT_EXPECT_EQ(test, core->intake[1].missing, 3);
+	KUNIT_EXPECT_EQ(test, core->intake[1].first->bytes.missing, 3);
 	entry.id = v->id;
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, &msg), PAXOS_REASON_OK);
-	KUNIT_EXPECT_EQ(test, core->intake[1].missing, 1);
+	KUNIT_EXPECT_EQ(test, core->intake[1].first->bytes.missing, 1);
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, &msg), PAXOS_REASON_DUPLICATE);
 	msg.fragment.index = 0;
 	entry.bytes = paxos_value_fragment(v, 0);
@@ -433,7 +433,7 @@ static void values_behind_an_incomplete_value_wait(struct kunit *test)
 	 * value.
 	 */
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, msg), PAXOS_REASON_OK);
-	KUNIT_EXPECT_EQ(test, core->intake[1].missing, 3);
+	KUNIT_EXPECT_EQ(test, core->intake[1].first->bytes.missing, 3);
 	KUNIT_EXPECT_EQ(test, core->intake[1].expected, first + 2);
 	KUNIT_EXPECT_EQ(test, core->grant.next, 3);
 }
@@ -456,13 +456,13 @@ static void another_long_value_replaces_a_withdrawn_one(struct kunit *test)
 	cluster_entry(&entry, 0, one, NULL);
 	msg = new_submit(c, &entry, 1);
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, msg), PAXOS_REASON_OK);
-	KUNIT_EXPECT_EQ(test, core->intake[1].missing, 3);
+	KUNIT_EXPECT_EQ(test, core->intake[1].first->bytes.missing, 3);
 	cluster_entry(&entry, 0, other, NULL);
 	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, msg), PAXOS_REASON_OK);
-	KUNIT_EXPECT_EQ(test, core->intake[1].missing, 7);
-	KUNIT_ASSERT_NOT_NULL(test, core->intake[1].value);
-	KUNIT_EXPECT_EQ(test, core->intake[1].value->length, 3000);
-	KUNIT_EXPECT_TRUE(test, paxos_vid_equal(&core->intake[1].value->id, &other->id));
+	KUNIT_EXPECT_EQ(test, core->intake[1].first->bytes.missing, 7);
+	KUNIT_ASSERT_NOT_NULL(test, core->intake[1].first->bytes.value);
+	KUNIT_EXPECT_EQ(test, core->intake[1].first->bytes.value->length, 3000);
+	KUNIT_EXPECT_TRUE(test, paxos_vid_equal(&core->intake[1].first->bytes.value->id, &other->id));
 }
 
 /* The leader answers that it has no room. P5 */

@@ -1278,7 +1278,7 @@ static const struct wrong_field wrong_fields[] = {
 	{ "SUBMIT answer with values", PAXOS_WIRE_SUBMIT, B(submit, flags), 1, PAXOS_REASON_FIELD },
 	{ "SUBMIT question with the flag for a full log", PAXOS_WIRE_SUBMIT, B(submit, flags), 2,
 	  PAXOS_REASON_FIELD },
-	{ "SUBMIT with an unknown flag", PAXOS_WIRE_SUBMIT, B(submit, flags), 8,
+	{ "SUBMIT with an unknown flag", PAXOS_WIRE_SUBMIT, B(submit, flags), 16,
 	  PAXOS_REASON_FIELD },
 	{ "SUBMIT with nonzero padding", PAXOS_WIRE_SUBMIT,
 	  BYTE(offsetof(struct paxos_wire_submit, pad) + 4), 1, PAXOS_REASON_PADDING },

@@ -556,11 +556,11 @@ static void normalize_leader(struct paxos_core *core)
 	struct paxos_grant *g = &core->grant;
 
 	core->leader.deadline = NEVER;
-	core->submissions.retry_at = NEVER;
+	core->submissions.retry.at = NEVER;
 	if (!g->ballot)
 		return;
 	g->heartbeat.due_at = NEVER;
-	g->streams.retry_at = NEVER;
+	g->streams.retry.at = NEVER;
 	/* A leader whose announcement is due counts as busy, and leaves out notices. */
 	g->announce.due_at = setup.pairs ? 0 : NEVER;
 	g->fast.due_at = g->fast.due_at ? NEVER : 0;
@@ -579,6 +579,7 @@ void memory_normalize(void)
 	unsigned int i;
 
 	core->now = NOW;
+	core->now_ns = 1000000ULL * NOW;
 	core->hello_at = mem.starts > 1 && core->volatile_store ? NOW : NEVER;
 	core->init_at = NEVER;
 	core->catchup.retry_ms = PAXOS_RETRY_MS;
@@ -587,8 +588,8 @@ void memory_normalize(void)
 		core->catchup.request[i].retry_at = NOW + PAXOS_RETRY_MS;
 	}
 	for (p = core->proposals; p; p = p->next) {
-		p->retry_at = NOW + PAXOS_RETRY_MS;
-		p->retry_ms = PAXOS_RETRY_MS;
+		p->retry.at = NOW + PAXOS_RETRY_MS;
+		p->retry.us = 1000 * PAXOS_RETRY_MS;
 	}
 	for (i = 0; i < setup.nodes; i++)
 		core->peer[i].heard_at = NOW;

@@ -56,6 +56,7 @@ static struct paxos_value *draw_value(const struct sim_node *node, struct rng *r
 	struct draw draw = { .rng = rng };
 	const struct paxos_submission *s;
 	const struct paxos_proposal *p;
+	const struct paxos_arrival *a;
 	uint64_t i;
 
 	for (i = log->trim + 1; i <= log->top; i++) {
@@ -73,7 +74,8 @@ static struct paxos_value *draw_value(const struct sim_node *node, struct rng *r
 	for (p = node->core.proposals; p; p = p->next)
 		offer(&draw, p->value, 20);
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
-		offer(&draw, node->core.intake[i].value, 20);
+		for (a = node->core.intake[i].first; a; a = a->next)
+			offer(&draw, a->bytes.value, 20);
 	return draw.value;
 }
 

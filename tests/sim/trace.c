@@ -223,6 +223,12 @@ static void add_fields(struct text *text, const struct paxos_msg *msg)
 		break;
 	case PAXOS_WIRE_SUBMIT:
 		add_ballot(text, msg->submit.ballot);
+		if (msg->submit.answer && msg->submit.base) {
+			add(text, ", lacks numbers %llu to %llu",
+			    (unsigned long long)msg->submit.base,
+			    (unsigned long long)msg->submit.number - 1);
+			break;
+		}
 		add(text, msg->submit.answer ? ", expects number %llu%s" : ", from number %llu%s",
 		    (unsigned long long)msg->submit.number, msg->submit.full ? ", full" : "");
 		break;

@@ -60,6 +60,7 @@ define(1, "uint8", "entry.kind", base.DEC, kinds)
 define(1, "uint8", "reason", base.DEC, refusals)
 define(2, "uint16", "length entries values further arrived entry.offset seat.port spacing")
 define(2, "uint16", "key newest_key", base.HEX)
+define(3, "uint24", "flush")
 define(4, "uint32", [[group boot above asked stream entry.length options.window options.window_bytes
 	options.alpha serial stamp cost]])
 define(4, "uint32", "missing", base.HEX)
@@ -78,7 +79,7 @@ define(1, "bool", [[flags.universal flags.manual flags.journal flags.silenced fl
 	flags.single flags.more flags.kept flags.again flags.run flags.batch flags.last flags.answer
 	flags.resign flags.full flags.closed flags.drain options.fast entry.chosen entry.inline
 	entry.next entry.part flags.lost flags.stop flags.votes flags.stream flags.encrypted
-	flags.encrypt flags.voted flags.loyal flags.poll flags.lacks flags.round]])
+	flags.encrypt flags.voted flags.loyal flags.poll flags.lacks flags.round flags.keep]])
 
 local ballots = "ballot highest follows promised decided.ballot entry.ballot change.highest"
 
@@ -303,9 +304,9 @@ local bodies = {
 	FRAGMENT = { "entry.instance entry.ballot", VID, "entry.length entry.kind index further",
 		read_fragments },
 	HEARTBEAT = { "ballot number promised prefix", read_decided,
-		"epoch_id flags(answer,resign,full) successor 6" },
+		"epoch_id flags(answer,resign,full) successor flush 3" },
 	BARRIER = { "ballot number point flags(answer,loyal,poll,lacks) 7" },
-	SUBMIT = { "ballot number base entries flags(answer,full,again) 5", read_entries },
+	SUBMIT = { "ballot number base entries flags(answer,full,again,keep) 5", read_entries },
 	ANY = { "ballot from upto flags(closed,drain) 7" },
 	FAST_ACCEPT = accept,
 	FEATURES = { "nonce features release flags(answer) 7" },

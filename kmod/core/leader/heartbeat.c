@@ -28,6 +28,8 @@ static void answer_heartbeat(struct paxos_core *core, u8 from, const struct paxo
 	out->msg.heartbeat.prefix = core->log.prefix;
 	out->msg.heartbeat.answer = true;
 	out->msg.heartbeat.full = paxos_pool_is_nearly_full(core->log.pool);
+	if (paxos_features_has(core, from, PAXOS_FEATURE_REPAIR))
+		out->msg.heartbeat.flush = max(paxos_flush_us(core), (u32)core->volatile_store);
 	if (paxos_ballot_outbids(core->highest_promised, msg->heartbeat.ballot))
 		return;
 	out->msg.heartbeat.epoch_id = core->epoch_id;
@@ -60,6 +62,7 @@ static enum paxos_reason heartbeat_receive_answer(struct paxos_core *core, u8 fr
 	g->quiesce.epochs[i] = msg->heartbeat.epoch_id;
 	g->streams.non_voting &= ~paxos_node_bit(from);
 	paxos_flow_answered(core, from, PAXOS_WIRE_HEARTBEAT, msg->heartbeat.number);
+	paxos_core_peer(core, from)->flush_us = msg->heartbeat.flush;
 	paxos_stall_answered(core, from, msg->heartbeat.full);
 	for (k = 0; k < core->membership.options.quorum.voters; k++)
 		if (g->heartbeat.answered[k] >= msg->heartbeat.number)

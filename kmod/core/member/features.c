@@ -38,6 +38,7 @@ void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_m
 		*f = (struct paxos_features){ .nonce = ++core->features_nonce };
 		paxos_core_peer(core, from)->path = (struct paxos_path){ .nonce = 0 };
 		paxos_supply_forget(core, from);
+		paxos_intake_drop_from(&core->intake[from - 1], 0, core->log.pool);
 	}
 	if (!f->nonce || core->now < f->ask_at || !send_features(core, from, f->nonce, ob))
 		return;

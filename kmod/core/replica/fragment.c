@@ -7,6 +7,7 @@
 #include "fragment.h"
 #include "state/flow.h"
 #include "state/path.h"
+#include "state/submission.h"
 #include "types/ballot.h"
 
 /**
@@ -63,8 +64,23 @@ struct paxos_value *paxos_fragment_copy_inline(struct paxos_core *core,
 	return NULL;
 }
 
+/* The leader does not send a long value back to the voter that has submitted it. */
+static struct paxos_value *find_submitted(struct paxos_core *core, const struct paxos_entry *entry)
+{
+	struct paxos_value *value;
+
+	/* After a vote at the first part, each further part would get an answer. */
+	if ((entry->part && !entry->chosen) || !paxos_submission_is_kept(core))
+		return NULL;
+	value = paxos_submission_value(core, &entry->id);
+	if (!paxos_fragment_is_of(value, entry) ||
+	    !paxos_value_is_intact(value, core->descent.origin))
+		return NULL;
+	return paxos_value_get(value);
+}
+
 /**
- * paxos_fragment_find_value - get the value of an entry, if the slot or the entry has its bytes
+ * paxos_fragment_find_value - get the value of an entry, if this node or the entry has its bytes
  * @core: the group
  * @slot: the instance
  * @entry: the entry, which may carry the bytes
@@ -86,7 +102,7 @@ struct paxos_value *paxos_fragment_find_value(struct paxos_core *core, struct pa
 		return paxos_value_get(value);
 	if (entry->carried || (vouched && entry->part && entry->part == entry->length))
 		return paxos_fragment_copy_inline(core, entry, vouched, reason);
-	return NULL;
+	return core->submissions.count ? find_submitted(core, entry) : NULL;
 }
 
 /*
@@ -193,9 +209,19 @@ void paxos_fragment_store(struct paxos_reassembly *r, u32 offset, const u8 *byte
 	paxos_value_write(r->value, offset, bytes, n);
 	if (first < above)
 		r->missing &= ~paxos_fragment_range(first, above - first);
-	r->reach = first * unit <= end ? end / 8 & 0x3fff : 0;
+	r->shuffled |= end < 8U * r->reach && end % unit;
+	r->reach = first * unit <= end ? end / 8 & 0x1fff : 0;
 	r->doubted |= !vouched;
 	r->contested = false;
+}
+
+/* Get the fragments to ask for. The sender takes a request for all of them as no sign of loss. */
+u32 paxos_fragment_wanted(struct paxos_reassembly *r)
+{
+	if (!r->shuffled)
+		return r->missing;
+	r->shuffled = false;
+	return paxos_fragment_mask(r->value->length);
 }
 
 /**
@@ -262,12 +288,12 @@ bool paxos_fragment_check_change(struct paxos_core *core, u64 instance, struct p
 void paxos_fragment_fetch(struct paxos_core *core, struct paxos_slot *slot, u64 to,
 			  struct paxos_outbox *ob)
 {
-	const struct paxos_reassembly *reassembly = &slot->reassembly;
+	struct paxos_reassembly *reassembly = &slot->reassembly;
 
 	if (reassembly->value && reassembly->missing)
 		paxos_fragment_request(ob, to & ~paxos_core_self(core), slot->instance,
 				       reassembly->ballot, &reassembly->value->id,
-				       reassembly->missing);
+				       paxos_fragment_wanted(reassembly));
 }
 
 /* Fetch a damaged value from all members except @from, which has sent the damaged bytes. */

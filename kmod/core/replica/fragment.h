@@ -55,6 +55,7 @@ enum paxos_reason paxos_fragment_begin(struct paxos_core *core, struct paxos_slo
 				       u8 from);
 void paxos_fragment_store(struct paxos_reassembly *r, u32 offset, const u8 *bytes, u32 n,
 			  bool vouched);
+u32 paxos_fragment_wanted(struct paxos_reassembly *r);
 void paxos_fragment_fetch_again(struct paxos_core *core, struct paxos_slot *slot, u8 from,
 				struct paxos_outbox *ob);
 void paxos_fragment_fetch_others(struct paxos_core *core, struct paxos_slot *slot,

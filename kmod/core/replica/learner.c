@@ -56,6 +56,18 @@ enum paxos_reason paxos_learner_chosen(struct paxos_core *core, struct paxos_slo
 	return PAXOS_REASON_OK;
 }
 
+/*
+ * P18a: a classic ballot has one value in an instance. So if this node is still collecting the
+ * value of an ACCEPT at the decided @ballot, it need only fetch the rest.
+ */
+static void choose_reassembly(struct paxos_reassembly *r, u64 ballot)
+{
+	if (!r->value || r->flags != PAXOS_REASSEMBLY_ACCEPT || r->ballot != ballot)
+		return;
+	r->flags = PAXOS_REASSEMBLY_CHOSEN | PAXOS_REASSEMBLY_STREAMED;
+	r->ballot = PAXOS_BALLOT_CHOSEN;
+}
+
 /**
  * paxos_learner_decided - receive DECIDED: a quorum voted at one ballot
  * @core: the group
@@ -89,6 +101,8 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 		slot = paxos_log_after(&core->log, slot, s - 1);
 		if (slot && !slot->chosen && slot->vval && slot->vbal == d->ballot)
 			paxos_learner_vote_chosen(core, slot, ob);
+		else if (slot && !slot->chosen)
+			choose_reassembly(&slot->reassembly, d->ballot);
 		/* The decided prefix stops at a damaged change of the membership. */
 		complete &= slot && slot->chosen && slot->chosen->kind != PAXOS_KIND_MEMBERSHIP;
 	}
@@ -227,6 +241,13 @@ enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,
 	return first;
 }
 
+/* P18b: a voter may decide before its leader, and its report may overtake its votes. */
+static bool awaits_votes(const struct paxos_core *core, const struct paxos_peer *peer)
+{
+	return peer->order.window && core->log.prefix + 1 >= core->grant.first &&
+	       peer->prefix < core->grant.next && !core->grant.streams.overdue;
+}
+
 /**
  * paxos_learner_prefix_seen - record the decided prefix of a member
  * @core: the group
@@ -239,7 +260,7 @@ void paxos_learner_prefix_seen(struct paxos_core *core, u8 from, u64 prefix)
 
 	peer->prefix = max(peer->prefix, prefix);
 	core->highest_named = max(core->highest_named, prefix);
-	if (!paxos_core_is_fed(core))
+	if (!paxos_core_is_fed(core) && !awaits_votes(core, peer))
 		paxos_catchup_set_target(core, from, prefix);
 }
 

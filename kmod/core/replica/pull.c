@@ -84,6 +84,16 @@ static void renumber_stream(struct paxos_catchup *c)
 	} while (!c->pull.stream);
 }
 
+/* The value after &paxos_pull.have was asked for, or bytes have come. */
+void paxos_pull_restart_timers(struct paxos_core *core)
+{
+	struct paxos_pull *p = &core->catchup.pull;
+
+	p->retry_at = core->now + core->catchup.retry_ms;
+	/* The source's flow may be waiting for the answer to a probe. */
+	paxos_retry_start(core, &p->early, 2 * paxos_answer_us(core, p->source));
+}
+
 static void pull_begin(struct paxos_core *core)
 {
 	struct paxos_catchup *c = &core->catchup;
@@ -91,10 +101,11 @@ static void pull_begin(struct paxos_core *core)
 
 	c->pull = (struct paxos_pull){
 		.have = prefix, .checked = prefix, .next = prefix + 1, .upto = prefix,
-		.began_at = core->now, .retry_at = core->now + c->retry_ms, .source = c->source,
+		.began_at = core->now, .source = c->source,
 		.lost = c->pull.lost, .cautious = c->pull.cautious,
 	};
 	memset(c->request, 0, sizeof(c->request));
+	paxos_pull_restart_timers(core);
 	renumber_stream(c);
 }
 
@@ -107,7 +118,7 @@ static void pull_advance(struct paxos_core *core)
 	while (pull_has(core, have + 1))
 		have++;
 	if (have > p->have)
-		p->retry_at = core->now + core->catchup.retry_ms;
+		paxos_pull_restart_timers(core);
 	p->have = have;
 	p->next = max(p->next, have + 1);
 	p->checked = max(p->checked, have);
@@ -139,19 +150,20 @@ static struct paxos_out *send_pull(struct paxos_core *core, u64 from, u64 upto,
 static void ask_for_gaps(struct paxos_core *core, u64 upto, struct paxos_outbox *ob)
 {
 	struct paxos_pull *p = &core->catchup.pull;
-	/* A source takes a FETCH for a loss, but another stream may have left the value begun. */
-	int fetches = p->lost && !p->cautious ? STEP_FETCHES : 0, repairs = STEP_REPAIRS;
+	int fetches = p->cautious ? 0 : STEP_FETCHES, repairs = STEP_REPAIRS;
 	struct paxos_out *out = NULL;
 
 	if (p->checked == p->have)
-		p->retry_at = core->now + core->catchup.retry_ms;
+		paxos_pull_restart_timers(core);
 	for (; p->checked < upto; p->checked++) {
 		const u64 s = p->checked + 1, bit = p->checked % PAXOS_WIRE_PULL_BLOCK;
 		struct paxos_slot *slot = find_begun(core, s);
 
 		if (pull_has(core, s))
 			continue;
-		if (slot && fetches) {
+		/* A FETCH reports a loss, but another stream may have left the value begun. */
+		if (slot && fetches &&
+		    (p->lost || slot->reassembly.flags & PAXOS_REASSEMBLY_STREAMED)) {
 			fetches--;
 			paxos_fragment_fetch(core, slot, paxos_node_bit(p->source), ob);
 			continue;
@@ -181,6 +193,33 @@ static void watch_gaps(struct paxos_core *core, struct paxos_outbox *ob)
 		return;
 	p->doubted = p->next - 1;
 	p->doubt_at = core->now + 1 + paxos_flow_rtt(&paxos_core_peer(core, p->source)->flow) / 4;
+}
+
+/* A source that sends to a node far behind may pause for its rate limit, which is no loss. */
+static bool asks_early(const struct paxos_core *core)
+{
+	const struct paxos_pull *p = &core->catchup.pull;
+
+	return pull_goal(core) - p->have < core->log.window && p->upto > p->have && !p->blocked &&
+	       !p->cautious && paxos_retry_is_early(core, &p->early);
+}
+
+/* No later datagram shows the loss of a request, or of the end of an answer. */
+static void ask_early(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_pull *p = &core->catchup.pull;
+	const u64 bit = p->have % PAXOS_WIRE_PULL_BLOCK, first = p->have + 1 - bit;
+	struct paxos_slot *slot = find_begun(core, p->have + 1);
+	struct paxos_out *out;
+
+	paxos_retry_back_off(core, &p->early);
+	if (p->next <= p->upto && !p->arrived && !send_pull(core, p->next, p->upto, ob))
+		return;
+	if (slot)
+		return paxos_fragment_fetch(core, slot, paxos_node_bit(p->source), ob);
+	out = send_pull(core, first, first + PAXOS_WIRE_PULL_BLOCK - 1, ob);
+	if (out)
+		out->msg.learn.wanted = BIT_ULL(bit);
 }
 
 /* The stream has ended. Ask for short gaps all at once: a stream takes a round trip for each. */
@@ -320,7 +359,7 @@ void paxos_pull_received(struct paxos_core *core, u8 from, const struct paxos_ms
 		p->next = max(p->next, min(e->instance + ends, p->upto + 1));
 		p->arrived++;
 		if (msg->entry[0].instance == p->have + 1)
-			p->retry_at = core->now + c->retry_ms;
+			paxos_pull_restart_timers(core);
 	}
 	if (taken < msg->n_entries)
 		block_stream(c, msg->entry[taken].instance);
@@ -357,14 +396,18 @@ void paxos_pull_tick(struct paxos_core *core, struct paxos_outbox *ob)
 	if (!stays_blocked(core))
 		extend_stream(core, ob);
 	watch_gaps(core, ob);
+	if (core->now >= c->pull.early.at && asks_early(core))
+		ask_early(core, ob);
 }
 
 /* Get the time in ms of the next paxos_pull_tick(), U64_MAX = no value is missing. */
 u64 paxos_pull_deadline(const struct paxos_core *core)
 {
 	const struct paxos_pull *p = &core->catchup.pull;
+	u64 at;
 
 	if (!p->stream || p->have >= pull_goal(core))
 		return U64_MAX;
-	return p->doubted ? min(p->retry_at, p->doubt_at) : p->retry_at;
+	at = asks_early(core) ? min(p->retry_at, p->early.at) : p->retry_at;
+	return p->doubted ? min(at, p->doubt_at) : at;
 }

@@ -10,6 +10,7 @@ void paxos_pull_received(struct paxos_core *core, u8 from, const struct paxos_ms
 			 struct paxos_outbox *ob);
 bool paxos_pull_brings(const struct paxos_core *core, u64 instance);
 bool paxos_pull_is_late(struct paxos_core *core);
+void paxos_pull_restart_timers(struct paxos_core *core);
 void paxos_pull_tick(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_pull_deadline(const struct paxos_core *core);
 

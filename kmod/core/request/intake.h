@@ -13,5 +13,7 @@ enum paxos_reason paxos_intake_receive(struct paxos_core *core, u8 from,
 enum paxos_reason paxos_intake_receive_fragment(struct paxos_core *core, u8 from,
 						const struct paxos_msg *msg,
 						struct paxos_outbox *ob);
+void paxos_intake_push(struct paxos_core *core, struct paxos_outbox *ob);
+u64 paxos_intake_deadline(const struct paxos_core *core);
 
 #endif

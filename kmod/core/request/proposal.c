@@ -62,8 +62,12 @@ static struct paxos_proposal *find_owned(const struct paxos_core *core, struct p
 
 static void proposal_retry_soon(const struct paxos_core *core, struct paxos_proposal *p)
 {
-	p->retry_ms = paxos_flow_quorum_timeout(core);
-	p->retry_at = core->now + p->retry_ms;
+	const struct paxos_quorum *quorum = &core->membership.options.quorum;
+	const u32 size = p->phase < PAXOS_PHASE_PREPARED ? quorum->phase_1 : quorum->phase_2;
+	/* A repeated FETCH brings the whole value from each voter, so it is never early. */
+	const u32 least = p->phase == PAXOS_PHASE_FETCHING ? 1000 * paxos_core_retry_ms(core) : 0;
+
+	paxos_retry_start(core, &p->retry, max(paxos_votes_us(core, size), least));
 }
 
 /**
@@ -846,12 +850,11 @@ void paxos_proposal_tick(struct paxos_core *core, struct paxos_outbox *ob)
 			p->asked = own_page(core, p);
 			send_prepare(p, p->asked, paxos_core_self(core), ob);
 		}
-		if (!is_waiting(core, p) || core->now < p->retry_at)
+		if (!is_waiting(core, p) || core->now < p->retry.at)
 			continue;
 		if (n++ == TICK_PROPOSALS)
 			break;
-		p->retry_ms = min_t(u32, 2 * p->retry_ms, PAXOS_RETRY_MAX_MS);
-		p->retry_at = core->now + p->retry_ms;
+		paxos_retry_back_off(core, &p->retry);
 		if (!paxos_proposal_is_busy(p))
 			prepare_again(core, p, ob);
 		else if (p->phase == PAXOS_PHASE_FETCHING)
@@ -876,7 +879,7 @@ u64 paxos_proposal_deadline(const struct paxos_core *core)
 		if (has_own_pages(core, p))
 			return core->now + 1;
 		if (is_waiting(core, p))
-			deadline = min(deadline, p->retry_at);
+			deadline = min(deadline, p->retry.at);
 	}
 	return deadline;
 }

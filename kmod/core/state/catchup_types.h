@@ -170,6 +170,7 @@ struct paxos_learn_request {
  * @began_at: time of the first LEARN
  * @asked_at: time of the last LEARN that let the stream go on
  * @retry_at: time when the stream counts as lost unless the value after @have comes
+ * @early: when this node asks for the values after @have again, without leaving the stream
  * @stream: number of the stream, 0 = there is none
  * @arrived: datagrams since @asked_at
  * @source: the member that sends it
@@ -189,6 +190,7 @@ struct paxos_pull {
 	u64 began_at;
 	u64 asked_at;
 	u64 retry_at;
+	struct paxos_retry early;
 	u32 stream;
 	u32 arrived;
 	u8 source;

@@ -23,6 +23,12 @@ static inline bool paxos_flow_has_entry_room(const struct paxos_outbox *ob)
 	return ob->n_entries < ob->max_entries - PAXOS_FLOW_RESERVE / 2;
 }
 
+/* Is the path so long that its values are paced, and that its window takes a while to grow? */
+static inline bool paxos_flow_is_long(const struct paxos_flow *f)
+{
+	return f->base > 2;
+}
+
 /* Has the member left two probes in a row unanswered? */
 static inline bool paxos_flow_is_dead(const struct paxos_flow *f)
 {
@@ -87,13 +93,13 @@ bool paxos_flow_needs_probe(const struct paxos_core *core, const struct paxos_fl
 void paxos_flow_mark(struct paxos_core *core, struct paxos_flow *f, u8 type, u64 number,
 		     bool counts);
 void paxos_flow_asked(struct paxos_core *core, u64 nodes);
+void paxos_flow_expect(struct paxos_core *core, u8 node, u32 bytes);
 void paxos_flow_refresh(struct paxos_core *core, u64 nodes);
 void paxos_flow_probe_again(struct paxos_core *core, u64 nodes);
 void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number);
 void paxos_flow_lost(struct paxos_core *core, u8 node);
 u32 paxos_flow_timeout(const struct paxos_core *core, const struct paxos_flow *f);
 bool paxos_flow_is_doubtful(const struct paxos_core *core, const struct paxos_flow *f);
-u32 paxos_flow_quorum_timeout(const struct paxos_core *core);
 u64 paxos_flow_deadline(const struct paxos_core *core);
 
 /* Get the smoothed round-trip time in ms, 0 = below 1 ms or not known. */

@@ -28,6 +28,7 @@ struct paxos_tally {
 #define PAXOS_REASSEMBLY_CHOSEN	2	/* the value is known to be chosen */
 #define PAXOS_REASSEMBLY_DAMAGED 4 /* the value arrived damaged; other members were asked for it */
 #define PAXOS_REASSEMBLY_FETCHED 8 /* this node has asked for the value in order to propose it */
+#define PAXOS_REASSEMBLY_STREAMED 16 /* the leader has sent the chosen value, and some was lost */
 
 /**
  * struct paxos_reassembly - a value whose fragments arrive one at a time
@@ -40,6 +41,7 @@ struct paxos_tally {
  * @contested: another value was needed in the instance, and no fragment has arrived since
  * @doubted: some of the bytes came without a promise that they are undamaged, so the digest must be
  *	checked; see paxos_fragment_copy_inline()
+ * @shuffled: parts have come out of order, so @missing may name fragments that were not lost
  * @reach: the last bytes that came ended at this multiple of eight, and their fragment is complete
  *	up to there; counted in units of eight bytes
  *
@@ -53,7 +55,8 @@ struct paxos_reassembly {
 	u8 flags;
 	u16 contested : 1;
 	u16 doubted : 1;
-	u16 reach : 14;
+	u16 shuffled : 1;
+	u16 reach : 13;
 };
 
 /**

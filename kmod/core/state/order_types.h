@@ -33,6 +33,7 @@ struct paxos_order {
 enum paxos_need_kind {
 	PAXOS_NEED_LOG,		/* a decision, and the bytes of a value up to some point */
 	PAXOS_NEED_VOTES,	/* the sender's votes below an instance */
+	PAXOS_NEED_ARRIVAL,	/* the bytes before a SUBMIT with KEEP, even if they follow a gap */
 	PAXOS_NEED_NUMBERS,	/* its submitted values below a number */
 	PAXOS_NEED_SUBMITTED,	/* its submitted value with an id, up to some point */
 };

@@ -95,6 +95,7 @@ struct paxos_share {
  * @last_rtt: the last round-trip time in ms
  * @rounds: rounds in which @window has grown since it last shrank
  * @timeouts: timeouts since the last answer
+ * @reprobes: probes that were repeated since the last answer
  * @delays: probes in a row that were delayed, at most 2
  * @n_marks: number of probes in @mark
  * @sampled: a round trip has been measured
@@ -108,6 +109,7 @@ struct paxos_share {
  * @acked_at: time when an answer last raised @acked
  * @unmarked_at: time when the first byte after @marked was sent
  * @paced_at: time when @credit was last refilled
+ * @grown: @acked when @window last grew or shrank
  * @grown_at: start of the present round
  * @calm_ms: signs of loss in this time after @shrunk_at belong to losses that are dealt with
  * @shrunk_at: time when @window last shrank, or when an outage ended
@@ -136,6 +138,7 @@ struct paxos_flow {
 	u16 last_rtt;
 	u16 rounds;
 	u8 timeouts;
+	u8 reprobes;
 	u8 delays;
 	u8 n_marks;
 	bool sampled;
@@ -149,6 +152,7 @@ struct paxos_flow {
 	u32 acked_at;
 	u32 unmarked_at;
 	u32 paced_at;
+	u32 grown;
 	u32 grown_at;
 	u32 calm_ms;
 	u32 shrunk_at;

@@ -4,6 +4,7 @@
 #define _PAXOS_CORE_PROPOSAL_TYPES_H
 
 #include "log.h"
+#include "retry_types.h"
 #include "wire/wire.h"
 
 enum paxos_phase {
@@ -32,8 +33,7 @@ enum paxos_phase {
  * @value: that value, NULL while its bytes are fetched
  * @asked: first instance of the page that this node last asked its own acceptor for
  * @again: voters that were asked to repeat a lost page, and have not sent that page yet
- * @retry_at: time of the next retransmission
- * @retry_ms: time between two retransmissions
+ * @retry: when it retransmits
  * @waits: the first PREPARE waits until this node's own promise is durable
  * @reported: highest ballot among the votes that the promises report for the instance @from
  * @reporter: node to ask first when a value has to be fetched. At first this is the voter that
@@ -64,8 +64,7 @@ struct paxos_proposal {
 	struct paxos_value *value;
 	u64 asked;
 	u64 again;
-	u64 retry_at;
-	u32 retry_ms;
+	struct paxos_retry retry;
 	u64 reported;
 	u64 held;
 	u8 holder;

@@ -60,7 +60,7 @@ static u32 vote_us(const struct paxos_core *core, u8 node)
 static bool will_answer(const struct paxos_core *core, const struct paxos_peer *peer)
 {
 	return peer->flow.sampled && !paxos_flow_is_dead(&peer->flow) &&
-	       paxos_core_hears(core, peer);
+	       paxos_core_hears(core, peer) && peer->state != PAXOS_STATE_NON_VOTING;
 }
 
 static u32 fastest_quorum_us(const struct paxos_core *core, u32 size, bool votes)
@@ -102,10 +102,15 @@ u32 paxos_votes_us(const struct paxos_core *core, u32 size)
 void paxos_retry_back_off(struct paxos_core *core, struct paxos_retry *r)
 {
 	const u8 leader = (u8)paxos_ballot_node(core->leader.ballot);
-	const u32 most = paxos_retry_is_early(core, r) ? 1000 * paxos_core_retry_ms(core) :
-							 PAXOS_RETRY_MAX_US;
+	const u32 late = 1000 * paxos_core_retry_ms(core), us = max(r->us, MARGIN_US);
 
-	paxos_retry_start(core, r, min(2 * max(r->us, MARGIN_US), most));
+	if (us < late && 6 * us > late) {
+		/* The early waits have taken about twice the last one, and count towards this. */
+		paxos_retry_start(core, r, max(late, 3 * us) - 2 * us);
+		r->us = late;
+	} else {
+		paxos_retry_start(core, r, min(2 * us, PAXOS_RETRY_MAX_US));
+	}
 	/* The heartbeats of a leader measure its paths. */
 	if (!core->grant.ballot)
 		paxos_flow_refresh(core, leader ? paxos_node_bit(leader) : paxos_core_others(core));

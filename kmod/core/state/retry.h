@@ -13,11 +13,16 @@ static inline u32 paxos_clock_us(const struct paxos_core *core)
 	return (u32)div_u64(core->now_ns, 1000);
 }
 
-/* Let the timer expire at the first tick that is at least @us from now. */
-static inline void paxos_retry_start(const struct paxos_core *core, struct paxos_retry *r, u32 us)
+/* Let the timer expire at the first tick that is at least @us after the time @ns. */
+static inline void paxos_retry_start_at(struct paxos_retry *r, u64 ns, u32 us)
 {
 	r->us = us;
-	r->at = div_u64(core->now_ns + 1000ULL * us + 999999, 1000000);
+	r->at = div_u64(ns + 1000ULL * us + 999999, 1000000);
+}
+
+static inline void paxos_retry_start(const struct paxos_core *core, struct paxos_retry *r, u32 us)
+{
+	paxos_retry_start_at(r, core->now_ns, us);
 }
 
 /*

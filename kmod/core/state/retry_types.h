@@ -18,7 +18,7 @@ struct paxos_estimate {
 /**
  * struct paxos_retry - the timer of a retransmission
  * @at: time in ms at which it expires
- * @us: the wait that ends then, in microseconds
+ * @us: the wait that ends then, in microseconds; it may include earlier, short waits
  */
 struct paxos_retry {
 	u64 at;

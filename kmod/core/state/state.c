@@ -45,6 +45,38 @@ void paxos_core_init(struct paxos_core *core, const struct paxos_config *config,
 	paxos_pool_set_window(pool, config->window);
 }
 
+static void drop_arrival(struct paxos_intake *in, struct paxos_arrival **link,
+			 struct paxos_pool *pool)
+{
+	struct paxos_arrival *a = *link;
+
+	*link = a->next;
+	in->memory -= paxos_arrival_memory(a);
+	paxos_value_put(a->bytes.value);
+	paxos_pool_put(pool, PAXOS_CHUNK_SMALL, a);
+}
+
+/* Drop the arrivals that have at least @number. */
+void paxos_intake_drop_from(struct paxos_intake *in, u64 number, struct paxos_pool *pool)
+{
+	struct paxos_arrival **link = &in->first;
+
+	for (in->last = NULL; *link && (*link)->number < number; link = &(*link)->next)
+		in->last = *link;
+	while (*link)
+		drop_arrival(in, link, pool);
+}
+
+/* Go on at @number, and drop the arrivals below it. */
+void paxos_intake_expect(struct paxos_intake *in, u64 number, struct paxos_pool *pool)
+{
+	in->expected = number;
+	while (in->first && in->first->number < number)
+		drop_arrival(in, &in->first, pool);
+	if (!in->first)
+		in->last = NULL;
+}
+
 /**
  * paxos_core_clear_intake - forget which values members submitted to this node
  * @core: the group
@@ -58,9 +90,10 @@ void paxos_core_clear_intake(struct paxos_core *core)
 	int i;
 
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
-		paxos_intake_drop_value(&core->intake[i]);
-		core->intake[i].expected = 0;
+		paxos_intake_drop_from(&core->intake[i], 0, core->log.pool);
+		memset(&core->intake[i], 0, sizeof(core->intake[i]));
 	}
+	core->intake_waits = 0;
 }
 
 /**

@@ -32,6 +32,10 @@
  *	instance for which the value was sent.
  * @instance: instance where the value was decided, 0 = unknown
  * @taken_ns: &paxos_core.now_ns when the core took the value
+ * @sent_ns: time when its last bytes were last sent; valid if @sent is set
+ * @offset: bytes that have left in the present transmission, 0 between two transmissions
+ * @sent: the whole value was sent under @number
+ * @lost: the leader has reported @number as missing, and the value has yet to be repeated
  *
  * For a value of a local program, the caller of paxos_step() allocates the submission. For a value
  * that this node relays, the core takes the memory from the pool.
@@ -46,6 +50,10 @@ struct paxos_submission {
 	u64 number;
 	u64 instance;
 	u64 taken_ns;
+	u64 sent_ns;
+	u32 offset;
+	bool sent;
+	bool lost;
 };
 
 /**
@@ -84,8 +92,8 @@ struct paxos_submission {
  *	previous leader may have decided some of the values already
  * @full: the leader has no room now
  * @held: @next_to_send waits until earlier values are decided, or until a flow has room
- * @retry_at: time when the unacknowledged values are sent again
- * @retry_ms: interval between retransmissions
+ * @repairs: some submission may be marked as lost
+ * @retry: when @first_unacked is overdue
  */
 struct paxos_submissions {
 	struct paxos_submission *bucket[PAXOS_SUBMISSION_BUCKETS];
@@ -113,28 +121,50 @@ struct paxos_submissions {
 	u64 after;
 	bool full;
 	bool held;
-	u64 retry_at;
-	u32 retry_ms;
+	bool repairs;
+	struct paxos_retry retry;
 };
+
+/**
+ * struct paxos_arrival - a member's value that cannot be taken yet; a small chunk of the pool
+ * @next: the arrival with the next higher number
+ * @number: number that the member gave the value
+ * @bytes: the value, and its missing fragments
+ * @ended: the member has sent all of the value, so missing fragments are lost
+ */
+struct paxos_arrival {
+	struct paxos_arrival *next;
+	u64 number;
+	struct paxos_reassembly bytes;
+	bool ended;
+};
+
+static inline size_t paxos_arrival_memory(const struct paxos_arrival *a)
+{
+	return paxos_value_memory(a->bytes.value) + paxos_pool_chunk_size(PAXOS_CHUNK_SMALL);
+}
 
 /**
  * struct paxos_intake - values that a member submits to this leader or relay
  * @expected: number that the member's next value must have, 0 = no value has arrived yet
- * @value: the long value with that number, whose fragments arrive one at a time; NULL = none
- * @missing: its missing fragments, bit n for fragment n
+ * @first: the arrival with the lowest number, which is at least @expected; NULL = none
+ * @last: the arrival with the highest number
+ * @memory: bytes that the arrivals take from the pool
+ * @lossy_until: a gap has proved to be a loss shortly before this time
+ * @retry: when to ask for the gaps again; valid if the member is in &paxos_core.intake_waits
+ * @keeps: the member's last SUBMIT had the flag KEEP
+ * @refuses: the member has to go back to @expected, and no later value is kept until it has
  */
 struct paxos_intake {
 	u64 expected;
-	struct paxos_value *value;
-	u32 missing;
+	struct paxos_arrival *first;
+	struct paxos_arrival *last;
+	u64 memory;
+	u64 lossy_until;
+	struct paxos_retry retry;
+	bool keeps;
+	bool refuses;
 };
-
-static inline void paxos_intake_drop_value(struct paxos_intake *in)
-{
-	paxos_value_put(in->value);
-	in->value = NULL;
-	in->missing = 0;
-}
 
 /**
  * struct paxos_barriers - the waiting barriers

@@ -33,6 +33,7 @@ struct paxos_vid {
  * @kind: enum paxos_kind
  * @class: size class of the chunk that holds this struct, enum paxos_chunk_class
  * @pages: number of pages that hold the bytes, 0 = the bytes are in @bytes
+ * @source: member that has submitted it to this leader and keeps the bytes, 0 = none
  * @head: kind and length, which are hashed together with the bytes
  * @bytes: the bytes of a short value; they may continue past the end of this struct, into the rest
  *	of the chunk
@@ -47,6 +48,7 @@ struct paxos_value {
 	u8 kind;
 	u8 class;
 	u8 pages;
+	u8 source;
 	__be64 head;
 	union {
 		u8 bytes[8];
@@ -123,6 +125,7 @@ static inline void paxos_value_init(struct paxos_value *value, struct paxos_pool
 	value->kind = kind;
 	value->class = (u8)class;
 	value->pages = 0;
+	value->source = 0;
 }
 
 struct paxos_value *paxos_value_alloc_any(struct paxos_pool *pool, u32 length, u8 kind, bool *full);

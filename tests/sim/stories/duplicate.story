@@ -11,7 +11,7 @@ at 100 lose 3 1 ACCEPTED
 at 100 lose 4 1 ACCEPTED
 at 100 lose 5 1 ACCEPTED
 at 100 propose 1
-at 120 expect 1 decided 0
+at 108 expect 1 decided 0
 at 200 expect 1 decided 1
 at 200 expect 5 decided 1
 end 200

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # A value of 3,000 bytes needs three fragments, and one of them is lost. Node 3 misses fragment 1,
 # and asks for it when fragment 2 arrives. It checks the whole value against the digest in the
-# ACCEPT, and then votes. By then, the votes of nodes 1 and 2 have decided the value.
+# ACCEPT. By then, the votes of nodes 1 and 2 have decided the value, so node 3 need not vote.
 nodes 3
 tell none
 at 10 init 1

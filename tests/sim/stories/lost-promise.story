@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# Both promises are lost, so there is no quorum. After 25 ms, node 1 retransmits PREPARE with the
+# Both promises are lost, so there is no quorum. After a timeout, node 1 repeats PREPARE with the
 # same nonce, and nodes 2 and 3 send the same promises again (P1).
 nodes 3
 tell none
