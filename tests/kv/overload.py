@@ -3,6 +3,7 @@
 
 import concurrent.futures
 import contextlib
+import random
 import re
 import signal
 import socket
@@ -66,6 +67,39 @@ def renewal_and_short_put_pass_the_long_puts_before_them():
         for answer in (renewals.next(), put.result()):
             assert answer["header"]["revision"] < 10, answer
         assert all(call.result() for call in calls)
+
+
+def short_put_passes_the_pieces_of_a_long_one():
+    with Group() as group, concurrent.futures.ThreadPoolExecutor() as pool:
+        server, calls = group[1], []
+        values = {b"before": b"1", b"long": random.Random(1).randbytes(MIB), b"after": b"2"}
+        group.depose(1)
+        ask(server, "Range", key=b"long")
+        group.cut(1)
+        for key, value in values.items():
+            calls.append(pool.submit(server.call, "Put", key=key, value=value))
+            has_taken(server, "Put", len(calls))
+        group.heal(1)
+        before, long, after = (call.result()["header"]["revision"] for call in calls)
+        assert before < after < long, (before, after, long)
+        assert group[2].call("Range", key=b"long")["kvs"][0]["value"] == values[b"long"]
+
+
+def long_put_that_ends_between_its_pieces_holds_up_no_other():
+    with Group() as group:
+        server = group[1]
+        group.depose(1)
+        ask(server, "Range", key=b"bulk")
+        group.cut(1)
+        calls = []
+        for size in 1, MIB, MIB // 2:
+            calls += begin_puts(server.rpc, 1, size)
+            has_taken(server, "Put", len(calls))
+        calls[1].cancel()
+        time.sleep(0.6)     # a tick ends the command
+        group.heal(1)
+        assert calls[2].result()
+        assert len(group[2].call("Range", key=b"bulk")["kvs"][0]["value"]) == MIB // 2
 
 
 def taken(server, method):
@@ -223,6 +257,8 @@ def watchers_over_http1_get_a_revision_that_exceeds_the_buffers():
 
 ktap.run([burst_of_long_puts_may_take_longer_than_the_timeout,
           renewal_and_short_put_pass_the_long_puts_before_them, flood_of_renewals_is_answered,
+          short_put_passes_the_pieces_of_a_long_one,
+          long_put_that_ends_between_its_pieces_holds_up_no_other,
           short_put_passes_long_ones_that_are_compressed,
           probes_pass_a_full_lane_of_reads, long_request_waits_for_its_lane_and_holds_up_no_other,
           e12_waiting_calls_time_out_without_a_quorum,

@@ -27,6 +27,7 @@ struct command {
 	uint64_t id;		/* of its pieces */
 	size_t length;		/* of the entry */
 	size_t stored;		/* bytes in the pieces that are known to be in the log */
+	size_t sent;		/* offset of the next piece of this attempt */
 	unsigned int flying;	/* values for which the handle has no result yet */
 	unsigned int origin;	/* 0 = this node */
 	int64_t format;		/* see entry_format() */
@@ -40,6 +41,7 @@ struct queue {
 	TAILQ_HEAD(, command) commands;
 	size_t slots;		/* its share of PAXOSNL_IN_FLIGHT */
 	struct command *next;	/* no earlier command is due */
+	struct command *sending;	/* its further pieces wait for the window; NULL = none */
 	size_t flying;		/* values */
 	size_t flying_bytes;	/* of their commands */
 	uint64_t moved_at;	/* the log has last taken a command, or had no need to */
@@ -139,6 +141,12 @@ void command_add_server(unsigned int node, Kv__Server *record, enum errand *erra
 	add_from(node, NULL, &entry, errand);
 }
 
+static void stop_pieces(const struct command *c)
+{
+	if (c->queue->sending == c)
+		c->queue->sending = NULL;
+}
+
 /* The client is told @error, unless it has its answer. */
 static void command_end(struct command *c, enum error error)
 {
@@ -148,6 +156,7 @@ static void command_end(struct command *c, enum error error)
 		call_release(c->call);
 	c->call = NULL;
 	c->ended = true;
+	stop_pieces(c);
 }
 
 static void command_free_if_done(struct command *c)
@@ -231,6 +240,13 @@ static void piece_done(const struct paxosnl_receipt *receipt, void *command)
 	c->gap |= !!receipt->status;
 	if (!c->gap)
 		c->stored += PIECE_MAX;
+	/* Without its last piece, the command is certainly not applied. So a tick repeats it. */
+	if (c->gap && c->queue->sending == c) {
+		stop_pieces(c);
+		pause_after(c, receipt->why);
+	}
+	window_note_done();
+	server.has_work = true;
 	value_done(c);
 }
 
@@ -299,24 +315,42 @@ static bool submit_value(struct command *c, uint8_t *value, size_t length, bool 
 	return true;
 }
 
-static void submit_pieces(struct command *c)
+static bool submit_piece(struct command *c, bool last)
 {
+	const size_t length = last ? c->length - c->sent : PIECE_MAX;
 	static uint8_t value[VALUE_MAX];
 	uint8_t *head = value + VALUE_HEAD;
-	size_t offset, length;
 
+	number_put(head, c->id, 8);
+	number_put(head + 8, c->sent, 4);
+	number_put(head + 12, c->length, 4);
+	memcpy(head + PIECE_HEAD, c->value + VALUE_HEAD + c->sent, length);
+	c->sent += length;
+	return submit_value(c, value, VALUE_HEAD + PIECE_HEAD + length, last);
+}
+
+/* The last piece needs no room in the window, because its time includes "apply". */
+static void submit_pieces(struct command *c)
+{
+	while (c->length - c->sent > PIECE_MAX) {
+		if (!window_is_open())
+			return;
+		if (!submit_piece(c, false))
+			return stop_pieces(c);
+		window_note_sent();
+	}
+	submit_piece(c, true);
+	stop_pieces(c);
+}
+
+static void begin_pieces(struct command *c)
+{
 	c->id = c->id ? : random_id();
 	c->gap = false;
-	for (offset = c->stored; offset < c->length; offset += length) {
-		length = MIN(c->length - offset, PIECE_MAX);
-		number_put(head, c->id, 8);
-		number_put(head + 8, offset, 4);
-		number_put(head + 12, c->length, 4);
-		memcpy(head + PIECE_HEAD, c->value + VALUE_HEAD + offset, length);
-		if (!submit_value(c, value, VALUE_HEAD + PIECE_HEAD + length,
-				  offset + length == c->length))
-			return;
-	}
+	c->sent = c->stored;
+	c->queue->sending = c;
+	window_begin_entry();
+	submit_pieces(c);
 }
 
 /* The time in a queue counts only while that queue stands still. */
@@ -330,7 +364,9 @@ static bool queue_submit(struct queue *q)
 	const size_t before = q->flying;
 	struct command *c;
 
-	while (q->next && !q->paused && q->flying_bytes < FLYING_BYTES &&
+	if (q->sending && !q->paused)
+		submit_pieces(q->sending);
+	while (q->next && !q->sending && !q->paused && q->flying_bytes < FLYING_BYTES &&
 	       q->flying + q->next->length / PIECE_MAX + asks_for_rise(q->next) < q->slots) {
 		c = q->next;
 		q->next = TAILQ_NEXT(c, link);
@@ -345,7 +381,7 @@ static bool queue_submit(struct queue *q)
 		} else if (VALUE_HEAD + c->length <= VALUE_MAX) {
 			submit_value(c, c->value, VALUE_HEAD + c->length, true);
 		} else {
-			submit_pieces(c);
+			begin_pieces(c);
 		}
 	}
 	return q->flying > before;
@@ -356,6 +392,8 @@ bool commands_submit(void)
 	bool submitted = false;
 	struct queue *q;
 
+	if (!TAILQ_EMPTY(&queues[SHORT].commands))
+		window_share();
 	for (q = queues; q < queues + QUEUES; q++)
 		submitted |= queue_submit(q);
 	return submitted;
@@ -417,7 +455,9 @@ void commands_abandon(void)
 		}
 		q->flying = 0;
 		q->flying_bytes = 0;
+		q->sending = NULL;
 	}
+	window_abandon();
 }
 
 void commands_close(void)

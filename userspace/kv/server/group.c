@@ -100,6 +100,8 @@ static int apply(const struct paxosnl_entry *entry, void *data)
 	position = log_position();
 	if (term_cluster != server.store->state.cluster)
 		read_info();
+	if (entry->length >= VALUE_HEAD && value.bytes.data[1] == VALUE_WHOLE)
+		window_share();
 	if (command)
 		command_applied(command, error);
 	return 0;

@@ -146,6 +146,15 @@ bool load_end(void);
 const char *load_shortage(void);
 const char *load_coming_shortage(void);
 
+/* window.c */
+/* A short entry is under way, or has been applied. */
+void window_share(void);
+void window_begin_entry(void);
+bool window_is_open(void);
+void window_note_sent(void);
+void window_note_done(void);
+void window_abandon(void);
+
 /* commands.c */
 enum errand { ERRAND_IDLE, ERRAND_BUSY, ERRAND_APPLIED };
 
