@@ -171,7 +171,8 @@ lintian:
 #:                T="PREFIX ..." selects some, T='NAME$' one; NODES="3 5" BYTES="64 1024"
 #:                OUTSTANDING="1 8 64 256" and COUNT=N set the sizes, MTU=9000 the links and
 #:                CPU=avx2 the CPU; SHORT=1 takes half a minute; MAIN=1 has the README's rows and
-#:                the main costs; PROFILE=N prints the N functions that run the most instructions
+#:                the main costs; PROFILE=N prints the N functions that run the most instructions;
+#:                SCENES=REGEX selects scenes of the rows clients-*
 .PHONY: bench
 bench:
 	@$(call ktap,NODES="$(NODES)" BYTES="$(BYTES)" OUTSTANDING="$(OUTSTANDING)" COUNT="$(COUNT)" \

@@ -5,6 +5,7 @@
 # answer at once, and node 1 leads. NAME_run prints the row NAME.
 
 joined_options=()	# for "cluster create"
+voters=(1 2 3)
 
 # joined_host NODE COMMAND...: run a command with the directories of a node
 joined_host() {
@@ -13,23 +14,24 @@ joined_host() {
 }
 
 joined_prepare() {
-	network 3 "${MTU:?}" && disk_ms=0 disks_begin 3 && mkdir -p /tmp/joined &&
-		paxosctl cluster create g1 10.0.0.{1,2,3} file /tmp/joined/hosts \
+	network ${#voters[@]} "${MTU:?}" && disk_ms=0 disks_begin ${#voters[@]} &&
+		mkdir -p /tmp/joined &&
+		paxosctl cluster create g1 "${voters[@]/#/10.0.0.}" file /tmp/joined/hosts \
 			"${joined_options[@]}" >&2
 }
 
 joined_start() {
 	local i
 
-	for i in 1 2 3; do
-		joined_host $i paxosctl -n n$i cluster join /tmp/joined/hosts >&2 || return
+	for i in "${voters[@]}"; do
+		joined_host "$i" paxosctl -n "n$i" cluster join /tmp/joined/hosts >&2 || return
 	done
-	for i in 1 2 3; do
-		joined_host $i at $i paxosctl service run
+	for i in "${voters[@]}"; do
+		joined_host "$i" at "$i" paxosctl service run
 		sleep 1
 	done
 	sleep 2
-	joined_lead
+	[ -n "${any_leader:-}" ] || joined_lead
 }
 
 # An election makes the old leader wait, so repeat it until node 1 wins.

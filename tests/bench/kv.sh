@@ -22,9 +22,13 @@ kv_at() {
 kv_start() {
 	local i
 
-	joined_start && kv_at 1 && kv_at 2 && kv_at 3 && sleep 1 || return
-	for i in 1 2 3; do
-		ip netns exec n$i paxos-kv --set history=1000 || return
+	joined_start || return
+	for i in "${voters[@]:?}"; do
+		kv_at "$i" || return
+	done
+	sleep 1
+	for i in "${voters[@]}"; do
+		ip netns exec "n$i" paxos-kv --set history=1000 || return
 	done
 }
 

@@ -20,10 +20,10 @@ latency_prepare() {
 	local i k
 
 	# Without a delay, veth would run a whole commit inside the client's system call.
-	for i in 1 2 3; do
-		for k in 1 2 3; do
-			[ $i = $k ] ||
-				tc -n n$i qdisc add dev to$k root netem delay ${link_us}us || return
+	for i in "${voters[@]:?}"; do
+		for k in "${voters[@]}"; do
+			[ "$i" = "$k" ] ||
+				tc -n "n$i" qdisc add dev "to$k" root netem delay ${link_us}us || return
 		done
 	done
 	floor_us=$((2 * link_us))
@@ -36,7 +36,8 @@ latency_prepare() {
 
 # latency_begin [disks]
 latency_begin() {
-	network 3 "$MTU" && { [ $# = 0 ] || disk_us=$write_us disks_begin 3; } &&
+	network ${#voters[@]} "$MTU" &&
+		{ [ $# = 0 ] || disk_us=$write_us disks_begin ${#voters[@]}; } &&
 		latency_prepare "$@"
 }
 
@@ -64,7 +65,8 @@ scene() {
 	done
 	# Let the scheduler settle.
 	sleep 0.2
-	PAUSE_US=5000 WARM=${WARM:-20} chrt -f 50 timeout 600 "${@:2}" >/tmp/run || rc=1
+	PAUSE_US=${PAUSE_US:-5000} WARM=${WARM:-20} chrt -f 50 timeout 600 "${@:2}" >/tmp/run ||
+		rc=1
 	for i in "${busy[@]}"; do
 		kill "$i" || rc=1
 	done

@@ -123,6 +123,31 @@ limits=(
 	'latency-far/latency-far-etcd		.scenes.put.median <= 0.55'
 	'latency-far/latency-far-etcd		.scenes.range.median <= 0.55'
 
+	# A lost datagram costs a few round trips, and each read takes one.
+	'clients-near			.scenes.ranges_rare_loss.p99 <= 500'
+	'clients-near			.scenes.ranges_loss.p99 <= 2500'
+	'clients-near			.scenes.puts_loss.p99 <= 2000'
+	'clients-near			.scenes.append_loss.p99 <= 2000'
+	'clients-near			.scenes.read_loss.p99 <= 2000'
+	'clients-near			.scenes.append_down.p99 <= 2000'
+	'clients-near			.scenes.read_down.p99 <= 2000'
+	'clients-near			.scenes.append_4k.p99 <= 8000'
+	'clients-near			.scenes.append_32k.p99 <= 8000'
+	'clients-near			.scenes.heard.p99 <= 350'
+	'clients-near			.scenes.range_beside_puts.median <= 300'
+	'clients-far			.scenes.ranges_leader.median <= 10500'
+	'clients-far			.scenes.ranges_leader.p99 <= 12000'
+	'clients-far			.scenes.ranges.median <= 10500'
+	'clients-far			.scenes.ranges.p99 <= 12000'
+	'clients-far			.scenes.ranges_1000.median <= 11000'
+	'clients-far			.scenes.range_five.median <= 10500'
+	'clients-far			.scenes.put_32k.median <= 13000'
+	'clients-far			.scenes.puts_1k_loss.median <= 15000'
+
+	# A short Put passes the pieces of a long one, which is no slower for that when it is alone.
+	'clients-far			.scenes.put_beside_1m.median <= 20000'
+	'clients-far			.scenes.put_1m.median <= 70000'
+
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
 
@@ -170,6 +195,7 @@ check_limits() {
 				skip "$name: cost" 'not the default COUNT, MTU and KERNEL'
 				continue
 			fi
+			[[ $got != null || $row != clients-* || -z ${SCENES:-} ]] || continue
 			[[ $got == [0-9]* ]] && awk "BEGIN { exit !($got $relation $bound) }"
 			result $? "$name: $figure is $got, limit $relation $bound"
 		done <<<"$found"

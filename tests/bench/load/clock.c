@@ -114,7 +114,7 @@ void clock_pause(void)
  * clock_schedule - draw the times at which @count requests are due
  *
  * An open-loop client sends $RATE requests a second, at independent times, whether or not the
- * earlier ones have an answer. Returns false without $RATE.
+ * earlier ones have an answer. Two clients need different $RATE_SEED. Returns false without $RATE.
  */
 bool clock_schedule(uint64_t *due, uint64_t count)
 {
@@ -123,7 +123,7 @@ bool clock_schedule(uint64_t *due, uint64_t count)
 
 	if (rate <= 0)
 		return false;
-	srand48(1);
+	srand48(atol(getenv("RATE_SEED") ? : "1"));
 	for (at = 0, i = 0; i < count; i++) {
 		at += (uint64_t)(-log(1 - drand48()) * 1e9 / rate);
 		due[i] = at;

@@ -9,7 +9,7 @@
  * the Put has failed, and the program then ends.
  *
  * With $ETCD_KEYS, it uses that many keys, out of order. With $ETCD_RANGE, it sends a linearizable
- * Range for each key instead of a Put.
+ * Range for each key instead of a Put. $ETCD_FIRST is the number of the first key.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -19,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -29,7 +30,9 @@
 #define FRAME_HEAD	9
 #define WINDOW		65535
 #define STRIDE		7919	/* a prime */
-#define PUT_MAX		1200	/* room for a Put with a value of 1024 bytes, frames included */
+#define SHORT_MAX	1024	/* a Put with a longer value must be alone in flight */
+#define PUT_MAX		1200	/* room for a short Put, frames included */
+#define FRAME_MAX	16384
 
 enum frame_type {
 	FRAME_DATA = 0,
@@ -45,12 +48,18 @@ enum frame_type {
 #define FLAG_END_STREAM		1
 #define FLAG_END_HEADERS	4
 
+#define SETTING_SIZE		6
+#define SETTING_WINDOW		4
+
 bool etcd_may_refuse;
 
 static int fd = -1;
 static bool introduced, reads;
-static unsigned int keys = 4096, stride = 1;
+static unsigned int keys = 4096, stride = 1, first_key;
 static int64_t window = WINDOW;	/* bytes of data that etcd accepts now */
+static int64_t stream_window = WINDOW;	/* the same for a new stream */
+static int64_t long_credit;	/* what the stream of the long Put has beyond that */
+static uint32_t long_stream;
 static uint8_t out[TARGET_MANY * PUT_MAX];
 static uint8_t in[1 << 16];
 static size_t n_in;
@@ -102,6 +111,7 @@ static void etcd_open(const char *where)
 	int one = 1;
 
 	reads = getenv("ETCD_RANGE");
+	first_key = (unsigned int)atoi(getenv("ETCD_FIRST") ? : "0");
 	if (getenv("ETCD_KEYS")) {
 		keys = (unsigned int)atoi(getenv("ETCD_KEYS"));
 		stride = STRIDE;
@@ -129,7 +139,8 @@ static uint8_t *varint(uint8_t *to, uint32_t n)
 static uint8_t *put_request(uint8_t *to, uint64_t number, unsigned int bytes)
 {
 	char key[16];
-	int n = snprintf(key, sizeof(key), "key-%04u", (unsigned int)(number * stride % keys));
+	int n = snprintf(key, sizeof(key), "key-%04u",
+			 first_key + (unsigned int)(number * stride % keys));
 
 	*to++ = 0x0a;
 	to = varint(to, (uint32_t)n);
@@ -139,7 +150,7 @@ static uint8_t *put_request(uint8_t *to, uint64_t number, unsigned int bytes)
 		return to;
 	*to++ = 0x12;
 	to = varint(to, bytes);
-	memcpy(to, value_bytes(number), bytes);
+	memcpy(to, value_bytes(number), MIN(bytes, TARGET_BYTES));
 	return to + bytes;
 }
 
@@ -196,11 +207,58 @@ static uint8_t *put(uint8_t *to, uint64_t number, unsigned int bytes)
 	return end;
 }
 
+static unsigned int etcd_reap_until(uint64_t done[TARGET_MANY], uint64_t until);
+
+/* Wait until the long Put may send a frame, and return its greatest length. */
+static int64_t await_windows(void)
+{
+	uint64_t done[TARGET_MANY];
+
+	while (window <= 0 || stream_window + long_credit <= 0) {
+		clock_await(fd, UINT64_MAX);
+		if (etcd_reap_until(done, clock_now()))
+			die("a long Put is not alone");
+	}
+	return MIN(FRAME_MAX, MIN(window, stream_window + long_credit));
+}
+
+static void put_long(uint64_t number, unsigned int bytes)
+{
+	uint8_t *to = headers(out + FRAME_HEAD), *at, *end;
+	static uint8_t *message;
+	uint32_t length;
+
+	message = message ? : calloc(1, bytes + 64);
+	if (!message)
+		die("calloc");
+	end = put_request(message + 5, number, bytes);
+	length = htonl((uint32_t)(end - message) - 5);
+	memcpy(message + 1, &length, sizeof(length));
+	long_stream = (uint32_t)number * 2 + 1;
+	long_credit = 0;
+	frame(out, (uint32_t)(to - out) - FRAME_HEAD, FRAME_HEADERS, FLAG_END_HEADERS, long_stream);
+	send_all(out, (size_t)(to - out));
+	for (at = message; at < end; at += length) {
+		const int64_t room = await_windows();
+		const uint8_t flags = end - at <= room ? FLAG_END_STREAM : 0;
+
+		length = (uint32_t)MIN(end - at, room);
+		window -= length;
+		long_credit -= length;
+		memcpy(frame(out, length, FRAME_DATA, flags, long_stream), at, length);
+		send_all(out, FRAME_HEAD + length);
+	}
+}
+
 static unsigned int etcd_submit(uint64_t first, unsigned int count, unsigned int bytes)
 {
 	unsigned int i;
 	uint8_t *to = out;
 
+	if (bytes > SHORT_MAX) {
+		put_long(first, bytes);
+		return 1;
+	}
 	for (i = 0; i < count; i++) {
 		/* The key and the framing take less than 64 bytes. */
 		if (window < (int64_t)bytes + 64)
@@ -228,6 +286,13 @@ static void echo(const uint8_t *frame_head, uint32_t length)
 	send_all(ack, FRAME_HEAD + length);
 }
 
+static void read_settings(const uint8_t *body, uint32_t length)
+{
+	for (; length >= SETTING_SIZE; body += SETTING_SIZE, length -= SETTING_SIZE)
+		if (be32(body) >> 16 == SETTING_WINDOW)
+			stream_window = be32(body + 2);
+}
+
 /* Handle a frame, and set *stream to its stream. Returns true if the frame completes a Put. */
 static bool handle(const uint8_t *head, uint32_t length, uint32_t *stream)
 {
@@ -245,6 +310,7 @@ static bool handle(const uint8_t *head, uint32_t length, uint32_t *stream)
 			die("etcd refused a Put");
 		return answered == *stream;
 	case FRAME_SETTINGS:
+		read_settings(body, length);
 		if (!(head[4] & FLAG_ACK))
 			echo(head, 0);
 		return false;
@@ -255,6 +321,8 @@ static bool handle(const uint8_t *head, uint32_t length, uint32_t *stream)
 	case FRAME_WINDOW_UPDATE:
 		if (!*stream)
 			window += be32(body) & 0x7fffffff;
+		else if (*stream == long_stream)
+			long_credit += be32(body) & 0x7fffffff;
 		return false;
 	case FRAME_RST_STREAM:
 	case FRAME_GOAWAY:
@@ -312,7 +380,7 @@ static unsigned int etcd_reap(uint64_t done[TARGET_MANY])
 
 const struct target target_etcd = {
 	.system = "etcd",
-	.bytes_max = 1024,
+	.bytes_max = 1 << 20,
 	.open = etcd_open,
 	.submit = etcd_submit,
 	.reap = etcd_reap,

@@ -9,7 +9,7 @@
 /* Maximum number of values that one call submits or returns. */
 #define TARGET_MANY	48
 
-#define TARGET_BYTES	32768	/* longest value of any system */
+#define TARGET_BYTES	32768	/* length of value_bytes() */
 
 /**
  * struct target - a system; its functions exit on errors
