@@ -11,6 +11,7 @@ declare -A queues=([fq_codel]=fq_codel [short]='pfifo limit 50' [long]='pfifo li
 	[usual]='pfifo limit 1000')
 declare -A ballot=() offered=() moved=()
 groups=()
+run_options=()	# for "leader run"
 log_size=128M
 
 # slow_check NAME FUNCTION [ARG...]: like check, but skip the case unless NAME matches $CASE
@@ -39,10 +40,10 @@ add_group() {
 		ctl $i -b "$work/join"
 	done
 	ctl 1 group init "$1" timeout 30000
-	paxosctl -t -n n1 leader run "$1" >"$work/run.$1.1" 2>&1 &
+	paxosctl -t -n n1 leader run "$1" "${run_options[@]}" >"$work/run.$1.1" 2>&1 &
 	wait_for 20 led_by_1 "$1"
 	for i in 2 3; do
-		paxosctl -t -n "n$i" leader run "$1" >"$work/run.$1.$i" 2>&1 &
+		paxosctl -t -n "n$i" leader run "$1" "${run_options[@]}" >"$work/run.$1.$i" 2>&1 &
 	done
 	groups+=("$1")
 }
