@@ -241,10 +241,16 @@ def unfinished_compaction_stays_on_its_host(old):
         assert one.metric("paxos_kv_compacting")
         one.stop(signal.SIGKILL)
         stream.close()
-        before, one.program = one.file.read_bytes(), old
-        one.launch()
-        assert one.process.wait(PATIENCE) == 1 and "of a later release" in one.said()
-        assert one.file.read_bytes() == before
+        if re.search(r" 0\.[34]\b", output([old, "--version"])):
+            before, one.program = one.file.read_bytes(), old
+            one.launch()
+            assert one.process.wait(PATIENCE) == 1 and "of a later release" in one.said()
+            assert one.file.read_bytes() == before
+        else:
+            start(one, old)
+            assert not re.search("rebuilding|loaded", one.said())
+            compare()
+            one.stop()
         start(one, TODAY)
         compare()
         room.scatter(one, 8000)
@@ -365,6 +371,18 @@ def short_revisions_wait_for_all_servers(old):
         ends(two, old)
 
 
+def short_revisions_hold_in_both_releases(old):
+    for programs in (old, TODAY), (TODAY, old):
+        with Group(2, start=False) as group:
+            one, two = group.servers
+            for server, program in zip(group.servers, programs):
+                start(server, program)
+            one.tool("--set", "revisions=short")
+            write(Draw(random.Random(5)), one, two)
+            check_equal(contents(one), contents(two))
+            assert re.search("^revisions +short", two.tool("--show"), re.M)
+
+
 def server_that_starts_after_the_rise_ends(old):
     """It meets the rise in the log, and then in a snapshot."""
     with Group(start=False) as group:
@@ -481,11 +499,12 @@ EACH = [routes_metrics_and_statuses_stay, options_work_with_commands_of_the_othe
 ONLY_0_3 = [large_quota_waits_for_all_servers, server_that_starts_after_the_rise_ends,
             record_of_a_removed_host_is_retired_alike]
 SINCE_0_4 = [snapshots_pass_in_an_encrypted_group, logins_and_tokens_hold_in_both_releases,
-             saved_file_and_store_are_imported_by_the_other_release, later_routes_stay,
-             short_revisions_wait_for_all_servers]
+             saved_file_and_store_are_imported_by_the_other_release, later_routes_stay]
+SINCE_0_5 = SINCE_0_4 + [short_revisions_hold_in_both_releases]
+EARLIER = {"6b579ba0": ONLY_0_3, "5b8be5ee": SINCE_0_4 + [short_revisions_wait_for_all_servers]}
 
 for release, _, directory in (word.partition("=") for word in sys.argv[1:]):
-    for case in EACH + (ONLY_0_3 if release == "6b579ba0" else SINCE_0_4):
+    for case in EACH + EARLIER.get(release, SINCE_0_5):
         if re.search(os.environ["CASE"], case.__name__):
             with ktap.case(f"{release}: {case.__name__}"):
                 if not directory:

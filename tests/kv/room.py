@@ -14,7 +14,7 @@ from ktap import wait_for
 from servers import Group, ask, events, preload, refuses
 
 MIB = 1 << 20
-STORED = pathlib.Path(__file__).with_name("compacting-1.tar.xz")   # never change it
+STORED = pathlib.Path(__file__).parents[1] / "selftests/data/stored-compacting-1.tar.xz"
 
 
 @contextlib.contextmanager
