@@ -19,6 +19,16 @@
 #include "state/submission.h"
 #include "types/ballot.h"
 
+/* A first request for all fragments of a submission may be due to reordering. A second is not. */
+static void note_fetched(struct paxos_core *core, u8 from, const struct paxos_vid *id)
+{
+	const bool answered = !(core->transfer.nodes & paxos_node_bit(from));
+
+	if (answered && paxos_vid_equal(&core->submissions.fetched, id))
+		paxos_flow_lost(core, from);
+	core->submissions.fetched = *id;
+}
+
 /**
  * paxos_fetch_serve - receive FETCH: send fragments
  * @core: the group
@@ -47,7 +57,7 @@ enum paxos_reason paxos_fetch_serve(struct paxos_core *core, u8 from,
 	if (!value)
 		return PAXOS_REASON_UNKNOWN;
 	if (!entry->instance)
-		core->submissions.fetched = entry->id;
+		note_fetched(core, from, &entry->id);
 	return paxos_transfer_receive_fetch(core, from, msg, value, ob);
 }
 

@@ -321,6 +321,20 @@ static void lone_datagram_is_repeated_at_the_next_tick(struct kunit *test)
 	}
 }
 
+static void long_lost_tail_takes_one_probe(struct kunit *test)
+{
+	struct cluster *c = new_trio(test);
+	int i;
+
+	cluster_core(c, 1)->peer[1].flow.window = PAXOS_FLOW_MAX;
+	c->node[2]->down = true;
+	watch(c, 2, PAXOS_WIRE_ACCEPT, BIT_ULL(50) - 1);
+	for (i = 0; i < 50; i++)
+		submit(c, 1, SHORT);
+	cluster_pass(c, 2);
+	KUNIT_EXPECT_EQ(test, prefix_of(c, 1), 51);
+}
+
 static void lost_learn_is_repeated_early(struct kunit *test)
 {
 	struct cluster *c = new_trio(test);
@@ -473,6 +487,7 @@ static struct kunit_case repair_cases[] = {
 	KUNIT_CASE(long_value_does_not_travel_back),
 	KUNIT_CASE(submitter_fetches_what_it_has_dropped_or_damaged),
 	KUNIT_CASE(lone_datagram_is_repeated_at_the_next_tick),
+	KUNIT_CASE(long_lost_tail_takes_one_probe),
 	KUNIT_CASE(lost_learn_is_repeated_early),
 	KUNIT_CASE(lost_probes_are_repeated_early_and_shrink_the_window),
 	KUNIT_CASE(slow_disk_of_a_voter_is_no_loss),

@@ -213,10 +213,15 @@ static void ask_early(struct paxos_core *core, struct paxos_outbox *ob)
 	struct paxos_out *out;
 
 	paxos_retry_back_off(core, &p->early);
+	paxos_flow_refresh(core, paxos_node_bit(p->source));
 	if (p->next <= p->upto && !p->arrived && !send_pull(core, p->next, p->upto, ob))
 		return;
-	if (slot)
-		return paxos_fragment_fetch(core, slot, paxos_node_bit(p->source), ob);
+	if (slot) {
+		/* Within a value, the source may just be waiting for its flow. */
+		if (p->next > slot->instance)
+			paxos_fragment_fetch(core, slot, paxos_node_bit(p->source), ob);
+		return;
+	}
 	out = send_pull(core, first, first + PAXOS_WIRE_PULL_BLOCK - 1, ob);
 	if (out)
 		out->msg.learn.wanted = BIT_ULL(bit);

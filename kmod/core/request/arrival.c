@@ -9,7 +9,10 @@
 #include "state/flow.h"
 
 /* Values after gaps take this part of the pool, which the members share equally. */
-#define POOL_PART	8U
+#define POOL_PART	4U
+
+/* This node keeps at most this many values of a member. */
+#define AHEAD_MAX	1024
 
 /* After a timeout, this node asks again for this many gaps of a member. */
 #define ASKS_MAX	8
@@ -71,16 +74,20 @@ static void end_value(const struct paxos_core *core, u8 from, struct paxos_arriv
 		ask_for_bytes(core, from, a, ob);
 }
 
-/* The values that share a datagram with the expected one need some room even in a full log. */
+/*
+ * The values that share a datagram with the expected one need some room even in a full log. New
+ * values leave half of the member's share to the repairs.
+ */
 static bool may_keep(const struct paxos_core *core, const struct paxos_intake *in, u64 number,
 		     bool in_order)
 {
 	const struct paxos_pool *pool = core->log.pool;
+	const u32 part = in->last && number < in->last->number ? POOL_PART : 2 * POOL_PART;
 
 	if (number == in->expected || (in_order && in->memory <= 2 * PAXOS_VALUE_MAX))
 		return true;
-	return number - in->expected < core->log.window && !paxos_pool_is_nearly_full(pool) &&
-	       in->memory * POOL_PART * (u32)hweight64(core->members) < pool->limit;
+	return number - in->expected < AHEAD_MAX && !paxos_pool_is_nearly_full(pool) &&
+	       in->memory * part * (u32)hweight64(core->members) < pool->limit;
 }
 
 static struct paxos_value *begin_value(struct paxos_core *core, const struct paxos_entry *entry,
@@ -127,18 +134,6 @@ static enum paxos_reason insert_arrival(struct paxos_core *core, struct paxos_in
 	return PAXOS_REASON_OK;
 }
 
-/* Get the link to the first arrival with at least @number. */
-static struct paxos_arrival **find_link(struct paxos_intake *in, u64 number)
-{
-	struct paxos_arrival **link = &in->first;
-
-	if (in->last && in->last->number < number)
-		return &in->last->next;
-	while (*link && (*link)->number < number)
-		link = &(*link)->next;
-	return link;
-}
-
 /* The value @number is the newest, and follows @before. Ask for what lies between the two. */
 static void ask_for_gap(struct paxos_core *core, u8 from, struct paxos_arrival *before, u64 number,
 			struct paxos_outbox *ob)
@@ -165,49 +160,71 @@ static enum paxos_reason store_bytes(struct paxos_core *core, u8 from, struct pa
 	return PAXOS_REASON_DIGEST;
 }
 
+/* Get the arrival for entry @i of @msg. *@at is an arrival with a lower number, or NULL. */
+static enum paxos_reason find_or_insert(struct paxos_core *core, u8 from,
+					const struct paxos_msg *msg, u16 i,
+					struct paxos_arrival **at, struct paxos_outbox *ob)
+{
+	struct paxos_intake *in = &core->intake[from - 1];
+	struct paxos_arrival *a = *at ?: in->first, *before = NULL;
+	const u64 number = msg->submit.number + i;
+	struct paxos_arrival **link;
+	enum paxos_reason reason;
+
+	if (in->last && in->last->number <= number)
+		a = in->last;
+	for (; a && a->number < number; a = a->next)
+		before = a;
+	if (a && a->number == number) {
+		*at = a;
+		if (paxos_fragment_is_of(a->bytes.value, &msg->entry[i]))
+			return PAXOS_REASON_OK;
+		/* P39: one of the two entries was false. */
+		paxos_intake_drop_from(in, number, core->log.pool);
+		before = in->last;
+	}
+	if (!may_keep(core, in, number, msg->submit.number <= in->expected))
+		return PAXOS_REASON_AHEAD;
+	link = before ? &before->next : &in->first;
+	reason = insert_arrival(core, in, link, number, &msg->entry[i]);
+	*at = *link;
+	if (reason == PAXOS_REASON_OK && *at == in->last)
+		ask_for_gap(core, from, before, number, ob);
+	return reason;
+}
+
 /**
- * paxos_arrival_take - keep one entry of a SUBMIT
+ * paxos_arrival_take - keep the entries of a SUBMIT
  * @core: the group
  * @from: the member
  * @msg: the message
- * @i: index of the entry, whose number is not below the expected one
+ * @i: index of the first entry whose number is not below the expected one
  * @ob: the outbox
  *
- * Context: any, under the group's lock; O(1) for a new value, and else O(window).
- * Return: PAXOS_REASON_OK; AHEAD if the member has used up its share; FULL, POOL_EMPTY or DIGEST.
+ * Context: any, under the group's lock; O(entries), and O(AHEAD_MAX) for a repair.
+ * Return: PAXOS_REASON_OK, or why an entry and those after it were dropped: AHEAD if the member has
+ * used up its share, FULL, POOL_EMPTY or DIGEST.
  */
 enum paxos_reason paxos_arrival_take(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 				     u16 i, struct paxos_outbox *ob)
 {
-	struct paxos_intake *in = &core->intake[from - 1];
-	const struct paxos_entry *entry = &msg->entry[i];
-	const u64 number = msg->submit.number + i;
-	struct paxos_arrival **link = find_link(in, number), *a = *link;
+	const u16 end = msg->submit.keep ? msg->n_entries : i + 1;
+	enum paxos_reason reason = PAXOS_REASON_OK;
+	struct paxos_arrival *a = NULL;
 
-	/* P39: one of the two entries was false. */
-	if (a && a->number == number && !paxos_fragment_is_of(a->bytes.value, entry)) {
-		paxos_intake_drop_from(in, number, core->log.pool);
-		a = NULL;
-	}
-	if (!a || a->number != number) {
-		struct paxos_arrival *before = in->last;
-		enum paxos_reason reason;
+	for (; i < end && reason == PAXOS_REASON_OK; i++) {
+		const struct paxos_entry *e = &msg->entry[i];
 
-		if (!may_keep(core, in, number, msg->submit.number <= in->expected))
-			return PAXOS_REASON_AHEAD;
-		reason = insert_arrival(core, in, link, number, entry);
+		reason = find_or_insert(core, from, msg, i, &a, ob);
 		if (reason != PAXOS_REASON_OK)
-			return reason;
-		a = *link;
-		if (!a->next)
-			ask_for_gap(core, from, before, number, ob);
+			break;
+		if (e->part && a->bytes.missing)
+			reason = store_bytes(core, from, a, e->offset, e->bytes, e->part, ob);
+		/* With KEEP, the intake's timer repeats a request for the bytes. */
+		else if (msg->submit.again && !(a->ended && msg->submit.keep))
+			end_value(core, from, a, ob);
 	}
-	if (entry->part && a->bytes.missing)
-		return store_bytes(core, from, a, entry->offset, entry->bytes, entry->part, ob);
-	/* With KEEP, the intake's timer repeats the request. */
-	if (msg->submit.again && !(a->ended && msg->submit.keep))
-		end_value(core, from, a, ob);
-	return PAXOS_REASON_OK;
+	return reason;
 }
 
 struct paxos_arrival *paxos_arrival_find(const struct paxos_intake *in, const struct paxos_vid *id)
@@ -234,7 +251,7 @@ enum paxos_reason paxos_arrival_take_fragment(struct paxos_core *core, u8 from,
 			   entry->bytes, paxos_wire_fragment_bytes(msg), ob);
 }
 
-/* The lowest gap has not closed in time, so ask for it and for the next ones. O(window) */
+/* The lowest gap has not closed in time, so ask for it and for the next ones. */
 void paxos_arrival_ask_again(struct paxos_core *core, u8 from, struct paxos_outbox *ob)
 {
 	struct paxos_intake *in = &core->intake[from - 1];

@@ -154,11 +154,9 @@ static enum paxos_reason take_arrivals(struct paxos_core *core, u8 from,
 	struct paxos_intake *in = &core->intake[from - 1];
 	const bool waited = in->first && (in->first->next || !in->first->bytes.missing);
 	const bool progress = msg->submit.number <= in->expected && msg->entry[i].bytes;
-	const u16 end = in->keeps ? msg->n_entries : i + 1;
-	enum paxos_reason reason = PAXOS_REASON_OK, taken;
+	const enum paxos_reason reason = paxos_arrival_take(core, from, msg, i, ob);
+	enum paxos_reason taken;
 
-	for (; i < end && reason == PAXOS_REASON_OK; i++)
-		reason = paxos_arrival_take(core, from, msg, i, ob);
 	/* The member checks only its oldest value, so take those before a damaged one. */
 	taken = take_ready(core, from, waited, ob);
 	if (taken != PAXOS_REASON_OK)
@@ -209,7 +207,7 @@ static void answer_duplicate(struct paxos_core *core, u8 from, const struct paxo
  * The field "base" of the message is the lowest number that the member may still send. If this node
  * expects a lower number, it stops waiting for that number and expects the base instead.
  *
- * Context: any, under the group's lock; O(entries), and O(window) for each repeated value.
+ * Context: any, under the group's lock; O(entries + arrivals).
  * Return: PAXOS_REASON_OK, or why a value was refused. PAXOS_REASON_OK does not mean that all
  * values were taken. For example, a long value may still lack fragments.
  */

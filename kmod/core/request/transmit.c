@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Puts submissions into SUBMITs, as far as the flow allows; forward.c says where they go and when.
- * A leader that keeps values after a gap gets long ones as parts. Any other receiver gets FRAGMENTs.
+ * A leader that keeps values after a gap gets long ones as parts, others as FRAGMENTs.
  */
 #include "leader/leader.h"
 #include "replica/catchup_serve.h"
@@ -86,6 +86,7 @@ static void note_sent(struct paxos_core *core, struct paxos_submission *s)
 	s->sent_ns = core->now_ns;
 	s->offset = 0;
 	s->sent = true;
+	s->repaired = s->lost;
 	s->lost = false;
 }
 

@@ -76,7 +76,7 @@ bool paxos_outbox_append(struct paxos_outbox *ob, struct paxos_out *out, u64 ins
 /**
  * paxos_outbox_part - append as many bytes of a long value as the last message has room for
  * @ob: the outbox
- * @out: the last message, an ACCEPT or VALUES; the rules of paxos_outbox_append() apply
+ * @out: the last message, an ACCEPT, SUBMIT or VALUES; the rules of paxos_outbox_append() apply
  * @instance: instance of the value
  * @ballot: ballot of the value, 0 = none
  * @value: the value; the message takes a reference

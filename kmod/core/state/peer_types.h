@@ -104,9 +104,11 @@ struct paxos_share {
  * @held: @local has stopped the last step that sent values
  * @stopped: the window or its pacing has stopped a step since the last probe
  * @probes: a probe is due, even if no bytes were sent since the last one
+ * @regrown: the window has grown since it last shrank, so a loss is a new one
  * @sent_at: time when @sent last rose
  * @sampled_at: time of the last measured round trip
  * @acked_at: time when an answer last raised @acked
+ * @used_at: time when an answer last covered a good part of the window
  * @unmarked_at: time when the first byte after @marked was sent
  * @paced_at: time when @credit was last refilled
  * @grown: @acked when @window last grew or shrank
@@ -147,9 +149,11 @@ struct paxos_flow {
 	bool held;
 	bool stopped;
 	bool probes;
+	bool regrown;
 	u32 sent_at;
 	u32 sampled_at;
 	u32 acked_at;
+	u32 used_at;
 	u32 unmarked_at;
 	u32 paced_at;
 	u32 grown;

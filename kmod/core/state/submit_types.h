@@ -35,6 +35,7 @@
  * @sent_ns: time when its last bytes were last sent; valid if @sent is set
  * @offset: bytes that have left in the present transmission, 0 between two transmissions
  * @sent: the whole value was sent under @number
+ * @repaired: the last transmission was due to @lost
  * @lost: the leader has reported @number as missing, and the value has yet to be repeated
  *
  * For a value of a local program, the caller of paxos_step() allocates the submission. For a value
@@ -53,6 +54,7 @@ struct paxos_submission {
 	u64 sent_ns;
 	u32 offset;
 	bool sent;
+	bool repaired;
 	bool lost;
 };
 
