@@ -48,8 +48,9 @@ at_rate() {
 	RATE=$1 "${@:2}"
 }
 
+# These are so expensive that $COUNT does not apply.
 rare_puts() {
-	PAUSE_US=200000 WARM=2 ETCD_KEYS=2 puts "$@"
+	COUNT=0 PAUSE_US=200000 WARM=2 ETCD_KEYS=2 puts "$@"
 }
 
 # beside_writer COMMAND...: the last background process must write for as long as the command runs
@@ -67,7 +68,7 @@ beside_short_puts() {
 # Another client of the same server always has a Put of 1 MB in flight.
 beside_long_puts() {
 	ETCD_FIRST=6000 ETCD_KEYS=2 at "$node" load etcd 3 1000000 1 20000 127.0.0.1
-	WARM=2 beside_writer at_rate 40 "$@"
+	COUNT=0 WARM=2 beside_writer at_rate 40 "$@"
 }
 
 # lone append|read COUNT BYTES
