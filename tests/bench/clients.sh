@@ -2,9 +2,9 @@
 # shellcheck shell=bash
 #
 # clients-near, clients-far: many clients, long values and lost datagrams, on links of 50 us and of
-# 5 ms. The group is the joined one of latency.sh, after a trim. The rows *-etcd have the same scenes,
-# with a Put for an append and a Range for a read. $SCENES selects scenes. Each result is at once
-# added to build/bench/vm/scenes.
+# 5 ms. The group is the joined one of latency.sh, after a trim. The rows *-etcd have the same
+# scenes, with a Put for an append and a Range for a read. $SCENES selects scenes. Each result is at
+# once added to build/bench/vm/scenes.
 
 # shellcheck disable=SC2034,SC2154	# the parts of the guest share their variables
 

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# The time of requests to a joined group of three, by the guest's clock. A test sources lib.sh before
-# this file.
+# The time of requests to a joined group of three, by the guest's clock. A test sources lib.sh
+# before this file.
 
 # shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables
 . "$(dirname "${BASH_SOURCE[0]}")/joined.sh"

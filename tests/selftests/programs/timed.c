@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * timed GROUP COUNT BYTES PAUSE: append COUNT values of BYTES bytes one after another, and print the
- * microseconds that each takes. If BYTES is 0, make linearizable reads instead. Before each request,
- * pause for PAUSE microseconds on average.
+ * timed GROUP COUNT BYTES PAUSE: append COUNT values of BYTES bytes one after another, and print
+ * the microseconds that each takes. If BYTES is 0, make linearizable reads instead. Before each
+ * request, pause for PAUSE microseconds on average.
  */
 #include <stdlib.h>
 #include <time.h>

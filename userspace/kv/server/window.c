@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The window for the pieces of long entries. The log keeps the order of its values, so a short entry
- * waits behind each piece in flight. While short entries are written, on any host, the window holds
- * only as many pieces as the log takes in twice the time of one.
+ * The window for the pieces of long entries. The log keeps the order of its values, so a short
+ * entry waits behind each piece in flight. While short entries are written, on any host, the window
+ * holds only as many pieces as the log takes in twice the time of one.
  */
 #include "server.h"
 
