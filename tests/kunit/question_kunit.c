@@ -109,6 +109,32 @@ static void overlapping_reads_take_one_round_trip_at_each_node(struct kunit *tes
 	}
 }
 
+static void one_lost_poll_is_no_partition(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 5);
+	const struct paxos_barrier *b;
+
+	c->losing = BARRIERS;
+	b = begin_read(c, 1);
+	settle(c);
+	c->losing = HEARTBEATS;
+	pass(c, 1);
+	KUNIT_EXPECT_TRUE(test, b->done);
+	KUNIT_EXPECT_FALSE(test, cluster_core(c, 1)->questions.kept);
+}
+
+static void reader_without_a_vote_waits_for_the_far_voters(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3);
+	struct paxos_core *core = cluster_core(c, 2);
+
+	core->state = PAXOS_STATE_NON_VOTING;
+	paxos_estimate_begin(&core->peer[2].flow.trip, 50000);
+	begin_read(c, 2);
+	KUNIT_EXPECT_GT(test, core->questions.retry.us, 50000);
+	settle(c);
+}
+
 static void flood_of_reads_shares_questions(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3);
@@ -499,6 +525,8 @@ static void early_repeats_go_to_no_relay(struct kunit *test)
 
 static struct kunit_case question_cases[] = {
 	KUNIT_CASE(overlapping_reads_take_one_round_trip_at_each_node),
+	KUNIT_CASE(one_lost_poll_is_no_partition),
+	KUNIT_CASE(reader_without_a_vote_waits_for_the_far_voters),
 	KUNIT_CASE(flood_of_reads_shares_questions),
 	KUNIT_CASE(full_ring_keeps_its_oldest_question),
 	KUNIT_CASE(answer_serves_earlier_reads_and_no_later_one),

@@ -123,7 +123,7 @@ void reads_normalize(void)
 			mem.core.peer[i].prefix = 0;
 	}
 	mem.core.questions.retry.at = NEVER;
-	mem.core.questions.overlap_at = 0;
+	mem.core.questions.overlap_ns = 0;
 	mem.core.barriers.lacking = 0;
 	mem.core.grant.reads.retry.at = NEVER;
 }

@@ -11,6 +11,9 @@
 #include "state/retry.h"
 #include "survey.h"
 
+/* A question looks at no more instances than this. A higher point is always safe. */
+#define POINT_SCAN	1024
+
 /* Only this leader counts the votes at its ballot, except that a voter may count a pair. P18b */
 static bool may_be_known(const struct paxos_core *core, const struct paxos_slot *slot)
 {
@@ -19,17 +22,18 @@ static bool may_be_known(const struct paxos_core *core, const struct paxos_slot 
 	return paxos_core_pairs_decide(core) && slot->record <= core->durable;
 }
 
-/* Get the highest instance that some node may know as decided, up to this ballot. O(window) */
+/* Get the highest instance that some node may know as decided, up to this ballot. */
 static u64 find_point(const struct paxos_core *core)
 {
 	const struct paxos_grant *g = &core->grant;
 	const u64 lowest = max(g->first - 1, core->log.prefix);
 	u64 point = g->next - 1;
+	int left = POINT_SCAN;
 
 	/* A volatile leader's vote leaves with its ACCEPT, and members count fast votes. */
 	if (core->volatile_store || core->membership.options.fast)
 		return point;
-	while (point > lowest && !may_be_known(core, paxos_log_find(&core->log, point)))
+	while (point > lowest && left-- && !may_be_known(core, paxos_log_find(&core->log, point)))
 		point--;
 	return point;
 }

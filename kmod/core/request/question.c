@@ -13,14 +13,15 @@
  */
 #include "leader/confirm.h"
 #include "question.h"
-#include "state/retry.h"
+#include "state/flow.h"
 #include "state/submission.h"
 
 /* A retransmission also goes to a relay after this many times paxos_core_retry_ms(). */
 #define RELAY_AFTER	3
 
 /* So many questions may overlap others without a pause. */
-#define QUESTION_BURST	4
+#define QUESTION_BURST		4
+#define QUESTION_PAUSE_US	250U
 
 static struct paxos_question *question_at(struct paxos_core *core, u64 serial)
 {
@@ -291,7 +292,9 @@ static u32 question_timeout(const struct paxos_core *core, const struct paxos_ba
 {
 	const u8 leader = asked_leader(core);
 	const u32 point = leader == core->config.node ? 0 : paxos_answer_us(core, leader);
-	const u32 voters = msg->loyal ? 0 : paxos_quorum_us(core, paxos_confirm_size(core));
+	/* A reader that cannot count itself needs one more of the others. */
+	const u32 size = paxos_confirm_size(core) + !paxos_confirm_is_loyal(core, msg->ballot);
+	const u32 voters = msg->loyal ? 0 : paxos_quorum_us(core, size);
 
 	return msg->poll ? max(point, voters) : point + voters;
 }
@@ -330,10 +333,14 @@ static void ask_relay(struct paxos_core *core, struct paxos_outbox *ob)
 static void repeat_question(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_questions *all = &core->questions;
+	const struct paxos_question *oldest = oldest_question(core);
+	const bool repeated = all->retry.us > min(oldest->timeout, PAXOS_RETRY_MAX_US - 1);
 
 	paxos_retry_back_off(core, &all->retry);
-	/* The leader has answered and too few voters have. It may reach more of them. */
-	all->polls_fail |= has_point(core, oldest_question(core));
+	/* The leader has answered, and too few voters have, twice. It may reach more of them. */
+	all->polls_fail |= has_point(core, oldest) && repeated;
+	if (has_point(core, oldest) && !core->grant.ballot)
+		paxos_flow_refresh(core, paxos_core_others(core) & ~oldest->loyal);
 	if (core->now >= relay_due_at(core))
 		ask_relay(core, ob);
 	else
@@ -349,10 +356,11 @@ static void repeat_question(struct paxos_core *core, struct paxos_outbox *ob)
 static void pace_questions(struct paxos_core *core)
 {
 	struct paxos_questions *all = &core->questions;
-	const u32 pause = 1 + oldest_question(core)->timeout / (1000 * PAXOS_QUESTIONS_MAX);
-	const u64 credit = min_t(u64, (QUESTION_BURST - 1) * pause, core->now);
+	const u32 timeout = oldest_question(core)->timeout;
+	const u32 pause = 1000 * max(timeout / PAXOS_QUESTIONS_MAX, QUESTION_PAUSE_US);
+	const u64 credit = min_t(u64, (QUESTION_BURST - 1) * pause, core->now_ns);
 
-	all->overlap_at = max(all->overlap_at, core->now - credit) + pause;
+	all->overlap_ns = max(all->overlap_ns, core->now_ns - credit) + pause;
 }
 
 static void new_question(struct paxos_core *core, struct paxos_outbox *ob)
@@ -390,7 +398,8 @@ static u64 next_question_at(const struct paxos_core *core)
 		return core->now;
 	if (all->kept || all->asked - all->answered == PAXOS_QUESTIONS_MAX)
 		return U64_MAX;
-	return all->overlap_at;
+	return core->now_ns >= all->overlap_ns ? core->now :
+						 div_u64(all->overlap_ns + 999999, 1000000);
 }
 
 /* Send the question or the retransmission that is due. */

@@ -207,7 +207,7 @@ struct paxos_question {
  * @ballot: ballot of the leader that is asked
  * @membership: version of the membership whose voters are counted
  * @relayed: members that wait for a point from this node, bit node - 1 for each
- * @overlap_at: time from which a new question may leave while others are in flight
+ * @overlap_ns: time from which a new question may leave while others are in flight
  * @retry: the next retransmission
  * @relay: member that forwards the newest question to the leader, 0 = none
  * @waiting: one of @relayed waits for the next question
@@ -221,7 +221,7 @@ struct paxos_questions {
 	u64 ballot;
 	u64 membership;
 	u64 relayed;
-	u64 overlap_at;
+	u64 overlap_ns;
 	struct paxos_retry retry;
 	u8 relay;
 	bool waiting;

@@ -78,7 +78,7 @@ class Log:
         return self._waiting().read(function).result()()
 
     def sync(self) -> None:
-        """Wait until the application has each value that was decided before the call."""
+        """Wait until the application has each value reported as decided before the call."""
         self.read(lambda: None)
 
     def resolve(self, receipt: Receipt) -> bool:
