@@ -92,6 +92,51 @@ static void burst_of_losses_shrinks_the_window_once(struct kunit *test)
 	KUNIT_EXPECT_LT(test, f->window, before / 2);
 }
 
+/* Make a sender whose slow start ends with a loss after @rounds, on a path without delay. */
+static struct cluster_node *new_sender_after_loss(struct kunit *test, u32 rounds)
+{
+	struct cluster_node *node = new_sender(test);
+
+	while (rounds--)
+		send_round(node, 0);
+	paxos_flow_lost(&node->core, 2);
+	return node;
+}
+
+static u32 growth_in_round_trip(struct cluster_node *node, u32 rtt)
+{
+	const u32 before = flow_to(&node->core, 2)->window;
+
+	send_round(node, rtt);
+	return flow_to(&node->core, 2)->window - before;
+}
+
+static void only_a_small_window_without_a_queue_grows_like_tcp(struct kunit *test)
+{
+	struct cluster_node *small = new_sender_after_loss(test, 1);
+	struct cluster_node *large = new_sender_after_loss(test, 4);
+	struct cluster_node *queued = new_sender_after_loss(test, 1);
+
+	KUNIT_EXPECT_EQ(test, growth_in_round_trip(small, 0), DATAGRAM / 2);
+	KUNIT_EXPECT_EQ(test, growth_in_round_trip(large, 0), 0);
+	flow_to(&queued->core, 2)->trip.mean = 2000;
+	KUNIT_EXPECT_EQ(test, growth_in_round_trip(queued, 2), 0);
+}
+
+static void loss_after_growth_shrinks_the_window_again(struct kunit *test)
+{
+	struct cluster_node *node = new_sender_after_loss(test, 1);
+	const struct paxos_flow *f = flow_to(&node->core, 2);
+	u32 before = f->window;
+
+	send_round(node, 0);
+	paxos_flow_lost(&node->core, 2);
+	KUNIT_EXPECT_LT(test, f->window, before);
+	before = f->window;
+	paxos_flow_lost(&node->core, 2);
+	KUNIT_EXPECT_EQ(test, f->window, before);
+}
+
 static void lost_probe_shrinks_the_window(struct kunit *test)
 {
 	struct cluster_node *node = new_fast_sender(test);
@@ -233,6 +278,27 @@ static void lone_long_values_soon_leave_at_once(struct kunit *test)
 		waited += send_lone_value(node);
 	KUNIT_EXPECT_EQ(test, waited, 0);
 	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->window, 30 * DATAGRAM);
+}
+
+/* Get the datagrams that a window of 64 sends at once, @ms after an answer on a path of 40 ms. */
+static u32 burst_after(struct kunit *test, u32 ms)
+{
+	struct cluster_node *node = new_sender(test);
+
+	send_round(node, 40);
+	flow_to(&node->core, 2)->window = 64 * DATAGRAM;
+	node->core.now += ms;
+	return send_step(node);
+}
+
+static void burst_needs_a_pause_and_a_validated_window(struct kunit *test)
+{
+	const u32 validated_ms = 5 * 60 * 1000;
+
+	KUNIT_EXPECT_EQ(test, burst_after(test, 0), 4);
+	KUNIT_EXPECT_EQ(test, burst_after(test, 1), 32);
+	KUNIT_EXPECT_EQ(test, burst_after(test, validated_ms), 32);
+	KUNIT_EXPECT_EQ(test, burst_after(test, validated_ms + 1), 10);
 }
 
 static void silent_member_gets_the_smallest_window_ever_less_often(struct kunit *test)
@@ -445,6 +511,7 @@ static void gap_in_the_votes_is_repeated_before_the_timeout(struct kunit *test)
 {
 	struct cluster *c = new_led_group(test);
 
+	cluster_core(c, 1)->grant.streams.timeout = 1000 * PAXOS_RETRY_MS;
 	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPT);
 	submit_at(c, 1, 1, 10);
 	cluster_settle(c);
@@ -604,6 +671,8 @@ static void repeated_accept_asks_for_a_check(struct kunit *test)
 static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(window_starts_at_ten_datagrams_and_doubles),
 	KUNIT_CASE(burst_of_losses_shrinks_the_window_once),
+	KUNIT_CASE(only_a_small_window_without_a_queue_grows_like_tcp),
+	KUNIT_CASE(loss_after_growth_shrinks_the_window_again),
 	KUNIT_CASE(lost_probe_shrinks_the_window),
 	KUNIT_CASE(overtaken_probe_is_lost_only_when_it_is_overdue),
 	KUNIT_CASE(one_early_probe_does_not_lower_the_base),
@@ -612,6 +681,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(late_first_answer_is_measured_again),
 	KUNIT_CASE(long_path_spreads_the_window),
 	KUNIT_CASE(lone_long_values_soon_leave_at_once),
+	KUNIT_CASE(burst_needs_a_pause_and_a_validated_window),
 	KUNIT_CASE(silent_member_gets_the_smallest_window_ever_less_often),
 	KUNIT_CASE(idle_flow_forgets_a_large_window),
 	KUNIT_CASE(host_queue_holds_values_back),

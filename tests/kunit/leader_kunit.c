@@ -269,6 +269,8 @@ static void gap_is_closed_under_load(struct kunit *test)
 	c->losing = 0;
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 0);
 	for (i = 2; i < 30; i++) {
+		/* The values must follow each other within the timeout. */
+		cluster_core(c, 1)->grant.streams.timeout = 5000;
 		submit(c, 1, &value[i], 1);
 		cluster_pass(c, 2);
 	}

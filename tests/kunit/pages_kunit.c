@@ -99,6 +99,8 @@ static void own_promise_reports_every_vote(struct kunit *test)
 	prepare(test, node, hand_out(test, node), 1, false);
 	next = read_pages(test, node, 1, &reports);
 	KUNIT_EXPECT_NE(test, next, 0);
+	/* The timeout of a single voter would expire at the next tick anyway. */
+	node->core.proposals->retry.at = node->core.now + PAXOS_RETRY_MS;
 	while (next && ticks++ < 10) {
 		struct paxos_event tick = {
 			.type = PAXOS_EVENT_TICK,

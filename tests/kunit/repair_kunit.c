@@ -156,6 +156,48 @@ static void lost_repair_is_asked_for_again(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 3);
 }
 
+static void leave_gap_on_a_long_path(struct cluster *c, u32 length)
+{
+	cluster_core(c, 1)->peer[1].flow.base = 10;
+	watch(c, 1, PAXOS_WIRE_SUBMIT, 1);
+	submit(c, 2, length);
+	submit(c, 2, SHORT);
+	cluster_settle(c);
+}
+
+static void only_the_first_gap_of_a_long_path_waits(struct kunit *test)
+{
+	static const u32 lengths[] = { SHORT, 2000 };
+	u32 i;
+
+	for (i = 0; i < ARRAY_SIZE(lengths); i++) {
+		struct cluster *c = new_trio(test);
+
+		leave_gap_on_a_long_path(c, lengths[i]);
+		KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 1);
+		cluster_pass(c, 1);
+		KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 3);
+		leave_gap_on_a_long_path(c, lengths[i]);
+		KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 5);
+	}
+}
+
+/* A request for all fragments does not shrink the sender's window. */
+static void shuffled_parts_make_one_request_for_all_fragments(struct kunit *test)
+{
+	static const u8 part[PAXOS_WIRE_FRAGMENT_SIZE + 64];
+	const u32 all = paxos_fragment_mask(LONG), n = sizeof(part);
+	struct paxos_reassembly r = { .missing = all };
+
+	r.value = cluster_value(cluster_node(test, 1), 1, LONG);
+	paxos_fragment_store(&r, 0, part, n, false);
+	paxos_fragment_store(&r, 2 * n, part, n, false);
+	KUNIT_EXPECT_EQ(test, paxos_fragment_wanted(&r), all & ~1U);
+	paxos_fragment_store(&r, n, part, n, false);
+	KUNIT_EXPECT_EQ(test, paxos_fragment_wanted(&r), all);
+	KUNIT_EXPECT_EQ(test, paxos_fragment_wanted(&r), r.missing);
+}
+
 static void more_values_than_an_outbox_takes_follow_a_gap(struct kunit *test)
 {
 	struct cluster *c = new_trio(test);
@@ -477,6 +519,8 @@ static struct kunit_case repair_cases[] = {
 	KUNIT_CASE(only_lost_submissions_are_repeated),
 	KUNIT_CASE(lost_part_of_a_submission_is_fetched),
 	KUNIT_CASE(lost_repair_is_asked_for_again),
+	KUNIT_CASE(only_the_first_gap_of_a_long_path_waits),
+	KUNIT_CASE(shuffled_parts_make_one_request_for_all_fragments),
 	KUNIT_CASE(more_values_than_an_outbox_takes_follow_a_gap),
 	KUNIT_CASE(gap_of_an_ended_program_is_skipped),
 	KUNIT_CASE(values_after_a_gap_take_a_bounded_share),

@@ -412,6 +412,15 @@ static void submit_answer(struct bed *bed)
 	bed->msg.submit.full = true;
 }
 
+static void submit_gap(struct bed *bed)
+{
+	bed->msg.submit.ballot = BALLOT;
+	bed->msg.submit.number = 8;
+	bed->msg.submit.base = 7;
+	bed->msg.submit.answer = true;
+	bed->msg.submit.keep = true;
+}
+
 static void any(struct bed *bed)
 {
 	bed->msg.any = (struct paxos_span){ BALLOT - 1, 3, LAST, true, true };
@@ -459,6 +468,16 @@ static void accept_parts(struct bed *bed)
 	add_part(bed, 4, PAXOS_VALUE_MAX, PAXOS_VALUE_MAX - 16, 16);
 	carry_bytes(bed, add_entry(bed, 5, BALLOT), 3);
 	add_part(bed, 6, 1500, 1000, 500);
+}
+
+static void submit_part(struct bed *bed)
+{
+	bed->msg.submit.ballot = BALLOT;
+	bed->msg.submit.number = 8;
+	bed->msg.submit.base = 3;
+	bed->msg.submit.keep = true;
+	add_part(bed, 0, 1500, 1400, 100);
+	bed->entry[0].ballot = 0;
 }
 
 static void accepted_batch(struct bed *bed)
@@ -509,6 +528,7 @@ static void heartbeat_max(struct bed *bed)
 	bed->msg.heartbeat.number = U64_MAX;
 	bed->msg.heartbeat.promised = BALLOT_MAX;
 	bed->msg.heartbeat.prefix = LAST;
+	bed->msg.heartbeat.flush = 0xfffefd;
 	bed->msg.heartbeat.answer = true;
 }
 
@@ -588,6 +608,8 @@ static const struct sample samples[] = {
 	{ "SUBMIT", PAXOS_WIRE_SUBMIT, submit },
 	{ "SUBMIT, an answer", PAXOS_WIRE_SUBMIT, submit_answer },
 	{ "SUBMIT of a run", PAXOS_WIRE_SUBMIT, submit_run },
+	{ "SUBMIT with KEEP and a part", PAXOS_WIRE_SUBMIT, submit_part },
+	{ "SUBMIT, an answer that reports a gap", PAXOS_WIRE_SUBMIT, submit_gap },
 	{ "ANY", PAXOS_WIRE_ANY, any },
 	{ "FAST_ACCEPT", PAXOS_WIRE_FAST_ACCEPT, fast_accept },
 	{ "FEATURES", PAXOS_WIRE_FEATURES, features },
@@ -1211,8 +1233,10 @@ static const struct wrong_field wrong_fields[] = {
 	  B(heartbeat, flags), 4, PAXOS_REASON_FIELD },
 	{ "HEARTBEAT with an unknown flag", PAXOS_WIRE_HEARTBEAT, B(heartbeat, flags), 8,
 	  PAXOS_REASON_FIELD },
+	{ "HEARTBEAT of a leader that reports a flush", PAXOS_WIRE_HEARTBEAT, B(heartbeat, flush),
+	  1, PAXOS_REASON_PADDING },
 	{ "HEARTBEAT with nonzero padding", PAXOS_WIRE_HEARTBEAT,
-	  BYTE(offsetof(struct paxos_wire_heartbeat, spare)), 1, PAXOS_REASON_PADDING },
+	  BYTE(offsetof(struct paxos_wire_heartbeat, unused)), 1, PAXOS_REASON_PADDING },
 
 	{ "BARRIER of ballot 0", PAXOS_WIRE_BARRIER, B(barrier, ballot), 0, PAXOS_REASON_FIELD },
 	{ "BARRIER with number 0", PAXOS_WIRE_BARRIER, B(barrier, number), 0, PAXOS_REASON_FIELD },
@@ -1303,6 +1327,32 @@ static void wrong_field_is_refused_with_its_reason(struct kunit *test)
 	put_field(bed->bytes + param->field.at, param->field.size, param->value);
 	KUNIT_EXPECT_STREQ(test, paxos_reason_name(decode(bed, bed->bytes, bed->length)),
 			   paxos_reason_name(param->reason));
+}
+
+static void submit_that_misuses_keep_is_refused(struct kunit *test)
+{
+	static const struct {
+		void (*fill)(struct bed *bed);
+		struct field field;
+		u64 value;
+	} wrong[] = {
+		{ submit_part, B(submit, flags), 0 },
+		{ submit_gap, B(submit, flags), PAXOS_WIRE_SUBMIT_ANSWER },
+		{ submit_gap, B(submit, flags),
+		  PAXOS_WIRE_SUBMIT_ANSWER | PAXOS_WIRE_SUBMIT_KEEP | PAXOS_WIRE_SUBMIT_FULL },
+		{ submit_gap, B(submit, base), 8 },
+	};
+	struct bed *bed = new_bed(test);
+	u32 i;
+
+	for (i = 0; i < ARRAY_SIZE(wrong); i++) {
+		const struct sample sample = { "", PAXOS_WIRE_SUBMIT, wrong[i].fill };
+
+		encode(test, bed, &sample);
+		put_field(bed->bytes + wrong[i].field.at, wrong[i].field.size, wrong[i].value);
+		KUNIT_EXPECT_EQ_MSG(test, decode(bed, bed->bytes, bed->length), PAXOS_REASON_FIELD,
+				    "case %u", i);
+	}
 }
 
 static void recovery_with_wrong_jumps_is_refused(struct kunit *test)
@@ -1507,6 +1557,7 @@ static struct kunit_case wire_cases[] = {
 	KUNIT_CASE_SLOW(random_bytes_are_decoded_safely),
 	KUNIT_CASE_PARAM(peek_agrees_with_decode, samples_gen_params),
 	KUNIT_CASE_PARAM(wrong_field_is_refused_with_its_reason, wrong_fields_gen_params),
+	KUNIT_CASE(submit_that_misuses_keep_is_refused),
 	KUNIT_CASE(recovery_with_wrong_jumps_is_refused),
 	KUNIT_CASE(run_encoded_as_a_list_is_refused),
 	KUNIT_CASE(repeated_client_in_full_form_is_refused),
