@@ -214,6 +214,26 @@ static void longer_route_becomes_the_base(struct kunit *test)
 	KUNIT_EXPECT_GT(test, paxos_flow_timeout(&node->core, f), PAXOS_RETRY_MS);
 }
 
+static void slow_start_resumes_once_on_a_path_that_reorders(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+	struct paxos_flow *f = flow_to(&node->core, 2);
+	int i;
+
+	send_round(node, 2);
+	paxos_flow_lost(&node->core, 2);
+	for (i = 0; i < 8; i++)
+		send_round(node, 2);
+	KUNIT_EXPECT_LT(test, f->threshold, PAXOS_FLOW_MAX);
+	paxos_core_peer(&node->core, 2)->order.window = 500000;
+	send_round(node, 2);
+	KUNIT_EXPECT_EQ(test, f->threshold, PAXOS_FLOW_MAX);
+	paxos_flow_lost(&node->core, 2);
+	for (i = 0; i < 8; i++)
+		send_round(node, 2);
+	KUNIT_EXPECT_LT(test, f->threshold, PAXOS_FLOW_MAX);
+}
+
 static void late_first_answer_is_measured_again(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -678,6 +698,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(one_early_probe_does_not_lower_the_base),
 	KUNIT_CASE(delay_shrinks_the_window),
 	KUNIT_CASE(longer_route_becomes_the_base),
+	KUNIT_CASE(slow_start_resumes_once_on_a_path_that_reorders),
 	KUNIT_CASE(late_first_answer_is_measured_again),
 	KUNIT_CASE(long_path_spreads_the_window),
 	KUNIT_CASE(lone_long_values_soon_leave_at_once),

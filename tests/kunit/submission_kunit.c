@@ -462,7 +462,8 @@ static void another_long_value_replaces_a_withdrawn_one(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, core->intake[1].first->bytes.missing, 7);
 	KUNIT_ASSERT_NOT_NULL(test, core->intake[1].first->bytes.value);
 	KUNIT_EXPECT_EQ(test, core->intake[1].first->bytes.value->length, 3000);
-	KUNIT_EXPECT_TRUE(test, paxos_vid_equal(&core->intake[1].first->bytes.value->id, &other->id));
+	KUNIT_EXPECT_TRUE(test,
+			  paxos_vid_equal(&core->intake[1].first->bytes.value->id, &other->id));
 }
 
 /* The leader answers that it has no room. P5 */

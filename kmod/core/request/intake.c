@@ -201,8 +201,8 @@ static void answer_duplicate(struct paxos_core *core, u8 from, const struct paxo
  * @msg: the message
  * @ob: the outbox
  *
- * This node expects a certain number next. If no value in the message has that number, and this node
- * does not keep them, it answers with the expected number.
+ * This node expects a certain number next. If no value in the message has that number, and this
+ * node does not keep them, it answers with the expected number.
  *
  * The field "base" of the message is the lowest number that the member may still send. If this node
  * expects a lower number, it stops waiting for that number and expects the base instead.

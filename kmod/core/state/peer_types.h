@@ -104,6 +104,7 @@ struct paxos_share {
  * @held: @local has stopped the last step that sent values
  * @stopped: the window or its pacing has stopped a step since the last probe
  * @probes: a probe is due, even if no bytes were sent since the last one
+ * @cuts: 1 = a loss has ended the first slow start, 2 = that was begun again
  * @regrown: the window has grown since it last shrank, so a loss is a new one
  * @sent_at: time when @sent last rose
  * @sampled_at: time of the last measured round trip
@@ -149,6 +150,7 @@ struct paxos_flow {
 	bool held;
 	bool stopped;
 	bool probes;
+	u8 cuts;
 	bool regrown;
 	u32 sent_at;
 	u32 sampled_at;
