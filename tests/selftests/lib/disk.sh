@@ -45,12 +45,12 @@ durable_cluster_of() {
 
 	delete_groups
 	for i; do
-		disk $i
-		new_journal $i
+		disk "$i"
+		new_journal "$i"
 	done
 	cluster "$*" "" "${small[@]}"
 	for i; do
-		ctl $i group show "$group" batch >"$work/conf.$i"
+		ctl "$i" group show "$group" batch >"$work/conf.$i"
 	done
 }
 
