@@ -214,6 +214,27 @@ static void longer_route_becomes_the_base(struct kunit *test)
 	KUNIT_EXPECT_GT(test, paxos_flow_timeout(&node->core, f), PAXOS_RETRY_MS);
 }
 
+/* Repeated probes and a timeout come before the first answer. */
+static void route_that_grew_in_a_pause_becomes_the_base_at_once(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+	struct paxos_core *core = &node->core;
+	struct paxos_flow *f = flow_to(core, 2);
+	const u64 nonce = ++core->nonce;
+	int i;
+
+	paxos_flow_asked(core, paxos_node_bit(2));
+	paxos_flow_answered(core, 2, PAXOS_WIRE_HELLO, nonce);
+	core->now += 500;
+	send_step(node);
+	for (i = 0; i < 40; i++, core->now++)
+		send_step(node);
+	KUNIT_ASSERT_GT(test, f->reprobes, 0);
+	KUNIT_ASSERT_GT(test, f->timeouts, 0);
+	paxos_flow_answered(core, 2, PAXOS_WIRE_HELLO, nonce + 1);
+	KUNIT_EXPECT_EQ(test, f->base, 40);
+}
+
 static void slow_start_resumes_once_on_a_path_that_reorders(struct kunit *test)
 {
 	struct cluster_node *node = new_sender(test);
@@ -698,6 +719,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(one_early_probe_does_not_lower_the_base),
 	KUNIT_CASE(delay_shrinks_the_window),
 	KUNIT_CASE(longer_route_becomes_the_base),
+	KUNIT_CASE(route_that_grew_in_a_pause_becomes_the_base_at_once),
 	KUNIT_CASE(slow_start_resumes_once_on_a_path_that_reorders),
 	KUNIT_CASE(late_first_answer_is_measured_again),
 	KUNIT_CASE(long_path_spreads_the_window),
