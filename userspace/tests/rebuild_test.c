@@ -31,7 +31,10 @@ static bool warns_after(int seconds, uint64_t rate)
 		g->log_used = g->log_size / 2;
 		g->trim = g->prefix - g->log_used / ENTRY;
 		h.count = 0;
-		check_rebuild(&h);
+		h.facts.node = facts_begin(&h.st, FACTS_ROOM);
+		read_rebuild(&h);
+		h.verdict = health_judge(&h.facts);
+		tell_rebuild(&h);
 	}
 	return h.count;
 }

@@ -16,6 +16,7 @@
 
 #include "driver/reader.h"
 #include "helper/run.h"
+#include "logic/health.h"
 #include "netlink/nl.h"
 #include "peer/record.h"
 #include "peer/transfer.h"
@@ -862,10 +863,18 @@ static void refused_receiver_makes_the_application_save(void)
 	reader_close(r);
 }
 
+static bool lacks_snapshot(void)
+{
+	struct trim_view v;
+	struct store st;
+
+	check(!store_init(&st, nl, "g"));
+	store_view(&st, &v, NULL);
+	return health_lacks_snapshot(&v);
+}
+
 static void sessions_do_not_hide_the_loss_of_a_state(void)
 {
-	struct ctl ctl = { .nl = nl };
-
 	begin();
 	group.trim_policy = PAXOS_TRIM_KEEP;
 	fill(1);
@@ -874,15 +883,15 @@ static void sessions_do_not_hide_the_loss_of_a_state(void)
 	check(restart(&application) == -EBADMSG);
 	fill(2);
 	trim(NULL);
-	check(snapshot_is_missing(&ctl, "g"));
+	check(lacks_snapshot());
 	trim(save);
-	check(!snapshot_is_missing(&ctl, "g"));
+	check(!lacks_snapshot());
 	/* A later group with this name has no application, until one waits for its state. */
 	group.identity[0]++;
 	group.trim = 0;
 	trim(NULL);
-	check(!snapshot_is_missing(&ctl, "g"));
-	check(restart(&application) == -ENODATA && snapshot_is_missing(&ctl, "g"));
+	check(!lacks_snapshot());
+	check(restart(&application) == -ENODATA && lacks_snapshot());
 }
 
 static void source_without_an_application_sends_its_latest_sessions(void)
@@ -910,9 +919,11 @@ static void begin_stopped(struct store *st)
 static bool needs_state(struct store *st)
 {
 	struct rebuild_view v;
+	struct node_facts f;
 
-	plan_view(st, &v, NULL);
-	plan_view_application(st, &v);
+	facts_read_log(st, &f, NULL);
+	facts_read_repair(st, &f);
+	v = node_view(&f);
 	return rebuild_needs_state(&v);
 }
 
@@ -957,6 +968,20 @@ static void only_a_running_position_or_an_intact_snapshot_is_a_copy(void)
 	check(!holdings_read(&st, HOLDINGS_COPY, &h) && !h.copy_instance);
 }
 
+static struct application_state judged(const struct store *st)
+{
+	const struct node_facts f = facts_begin(st, FACTS_APPLICATION);
+
+	return application_judge(&f.application);
+}
+
+static uint64_t state_size(const struct store *st)
+{
+	const struct node_facts f = facts_begin(st, FACTS_ROOM);
+
+	return node_state_size(&f);
+}
+
 static void hung_application_is_no_copy_and_an_older_one_never_hangs(void)
 {
 	struct condition c = { .vitals = { nl_now(), 1234 } };
@@ -966,16 +991,16 @@ static void hung_application_is_no_copy_and_an_older_one_never_hangs(void)
 
 	begin_stopped(&st);
 	check(!store_keep_running(&st, &fd) && !store_show_condition(&st, &slot, &c));
-	check(store_is_running(&st) && store_state_size(&st) == 1234);
+	check(judged(&st).running && state_size(&st) == 1234);
 	c.vitals.alive_at = 1;
 	check(!store_show_condition(&st, &slot, &c));
-	check(store_hung_for(&st) && !store_is_running(&st));
+	check(judged(&st).hung_for && !judged(&st).running);
 	store_end_saving(slot.fd);
-	check(!store_hung_for(&st) && store_state_size(&st) == 1234);
+	check(!judged(&st).hung_for && state_size(&st) == 1234);
 	/* Without vitals, only the texts are written, as by release 0.4. */
 	slot.fd = -1;
 	check(!store_show_condition(&st, &slot, &(struct condition){ 0 }));
-	check(!store_hung_for(&st) && store_is_running(&st) && !store_state_size(&st));
+	check(!judged(&st).hung_for && judged(&st).running && !state_size(&st));
 	store_end_saving(slot.fd);
 	store_end_saving(fd);
 }
@@ -989,15 +1014,15 @@ static void only_a_save_or_a_load_tells_progress(void)
 
 	begin_stopped(&st);
 	work = store_begin_saving(&st);
-	check(!store_fix_base(&st, 5, NULL, &f) && !store_progress_time(&st));
+	check(!store_fix_base(&st, 5, NULL, &f) && !judged(&st).progress_at);
 	store_note_progress(&st);
-	check(store_progress_time(&st));
+	check(judged(&st).progress_at);
 	store_end_saving(f.fd);
-	check(!store_progress_time(&st));
-	check(!store_show_condition(&st, &slot, &(struct condition){ .vitals = { 7 } }));
-	check(store_progress_time(&st) == 7);
+	check(!judged(&st).progress_at);
+	check(!store_show_condition(&st, &slot, &(struct condition){ .vitals = { 7000 } }));
+	check(judged(&st).progress_at == 7);
 	store_end_saving(work);
-	check(!store_progress_time(&st));
+	check(!judged(&st).progress_at);
 	store_end_saving(slot.fd);
 }
 
@@ -1012,11 +1037,11 @@ static void retry_does_not_hide_a_failing_save(void)
 	work = store_begin_saving(&st);
 	store_note_unsaved(&st, -EIO);
 	store_note_unsaved(&st, -EAGAIN);
-	check(!store_save_is_overdue(&st));
+	check(!judged(&st).overdue);
 	store_note_unsaved(&st, -EIO);
 	store_ask_save(&st);
 	check(!holdings_read(&st, HOLDINGS_QUICK, &h) && h.down);
-	check(!snapshot_save_as(nl, "g", 5, NULL, save, NULL) && !store_save_is_overdue(&st));
+	check(!snapshot_save_as(nl, "g", 5, NULL, save, NULL) && !judged(&st).overdue);
 	store_end_saving(work);
 }
 

@@ -12,11 +12,11 @@
  * @state: instance of its newest intact state of an application, 0 = none
  * @application: it knows of an application
  * @skipped: its log begins late, see store_skipped()
- * @fetched: no application has saved that state there, see store_is_copy()
+ * @fetched: no application has saved that state there, see node_state_is_fetched()
  * @durable: that state is in the files of an application, which saves it on demand
  * @down: the application does not meet such a demand
- * @busy: see store_is_busy()
- * @saves: see store_save_advances(); release 0.3 does not tell
+ * @busy: see &application_state.busy
+ * @saves: see &application_state.saves; release 0.3 does not tell
  * @service: its name
  * @extended: the fields below are valid; HOLDINGS_COPY and above get them, but not from release 0.3
  * @copy_instance: instance of its copy, see trim_copy()
@@ -52,6 +52,18 @@ struct holdings {
 static inline uint64_t holdings_state(const struct holdings *h)
 {
 	return h->down && !h->live ? 0 : h->state;
+}
+
+/* Add the answer of the member with the index @i. Only a @trusted one can show a copy. */
+static inline void holdings_count(struct trim_members *m, uint32_t i, const struct holdings *h,
+				  bool trusted)
+{
+	m->state[i] = holdings_state(h);
+	m->running |= (uint64_t)(h->state && !h->fetched) << i;
+	if (m->usable >> i & 1 && trusted) {
+		m->copy[i] = h->copy_instance;
+		m->live |= (uint64_t)h->live << i;
+	}
 }
 
 #endif /* PAXOSNL_HOLDINGS_H */

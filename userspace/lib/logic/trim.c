@@ -64,6 +64,14 @@ uint64_t trim_copy(const struct trim_view *v, uint64_t position, uint64_t verifi
 	return copy >= v->trim ? copy : 0;
 }
 
+/* The node's snapshot is not verified for this, because no trim past a state depends on it. */
+uint64_t trim_own_copy(const struct trim_view *v)
+{
+	const uint64_t position = v->file == FILE_POSITION ? v->instance : 0;
+
+	return trim_copy(v, position, v->file == FILE_STATE ? v->instance : v->saved);
+}
+
 uint32_t trim_enough(const struct trim_voters *voters)
 {
 	return MAX(MAX(2, nodes_count(voters->nodes) / 2 + 1), voters->quorum_2);

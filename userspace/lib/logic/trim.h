@@ -11,7 +11,7 @@ enum trim_file { FILE_ABSENT, FILE_UNREADABLE, FILE_SESSIONS, FILE_STATE, FILE_P
 /* The file "application". */
 enum trim_mark { MARK_ABSENT, MARK_UNREADABLE, MARK_PRESENT };
 
-/* A node's log and directory, see store_view(). */
+/* A node's log and directory, see node_log(). */
 struct trim_view {
 	uint32_t policy;
 	uint64_t trim;
@@ -131,6 +131,7 @@ uint64_t trim_covered(const struct trim_view *v);
 bool trim_awaits_state(const struct trim_view *v);
 bool trim_is_passed(const struct trim_view *v);
 uint64_t trim_copy(const struct trim_view *v, uint64_t position, uint64_t verified);
+uint64_t trim_own_copy(const struct trim_view *v);
 uint64_t trim_kept(const struct trim_activity *a, bool *needed);
 uint32_t trim_enough(const struct trim_voters *voters);
 uint64_t trim_holders(const struct trim_members *m, uint64_t least);

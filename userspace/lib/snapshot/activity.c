@@ -12,13 +12,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "condition.h"
 #include "netlink/nl.h"
+#include "snapshot.h"
 
-/* "saving" has the time of a save's last progress at this offset. It counts for so many us. */
+/* "saving" has the time of a save's last progress at this offset. */
 #define PROGRESS_AT	8
-#define PROGRESS_LASTS	5000000
-#define PROGRESS_STALLS	120000000	/* after so many, the save counts as hung */
 
 /* A backup adds this to the byte of "saving" that it locks. */
 #define BACKUP_BYTES	0x2000000000000000ll
@@ -77,7 +75,7 @@ void store_end_saving(int fd)
 	store_unlock(fd);
 }
 
-static bool activity_is_flocked(const struct store *st)
+bool activity_is_flocked(const struct store *st)
 {
 	const int fd = activity_open(st, "saving");
 	const bool locked = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB);
@@ -112,10 +110,9 @@ int store_keep_running(struct store *st, int *fd)
 	return rc;
 }
 
-/* An application with the library of 0.3 does not show that. One that hangs does not count. */
-bool store_is_running(const struct store *st)
+bool activity_is_attached(const struct store *st)
 {
-	return !activity_find(st, "saving", 0, 1) && !store_hung_for(st);
+	return !activity_find(st, "saving", 0, 1);
 }
 
 static void activity_write_progress(const struct store *st, uint64_t time)
@@ -161,10 +158,11 @@ int store_fix_base(struct store *st, uint64_t instance, const struct label *labe
 	return base_get(st->nl, st->name, instance, &f->base) ? : store_make_room(st);
 }
 
-/* Get the lowest locked instance whose following entries the log has, 0 = none. */
-static uint64_t activity_lowest(const struct store *st, const char *file, off64_t zero)
+/* Get the lowest locked instance from @least on, 0 = none. */
+static uint64_t activity_lowest(const struct store *st, const char *file, off64_t zero,
+				uint64_t least)
 {
-	const off64_t from = zero + (off64_t)MAX(st->group.trim, 1);
+	const off64_t from = zero + (off64_t)MAX(least, 1);
 	off64_t lowest = activity_find(st, file, from, zero + BACKUP_BYTES - from), lower;
 
 	while (lowest > from && (lower = activity_find(st, file, from, lowest - from)) >= 0)
@@ -172,12 +170,31 @@ static uint64_t activity_lowest(const struct store *st, const char *file, off64_
 	return lowest < from ? 0 : (uint64_t)(lowest - zero);
 }
 
-/* Get the instance of a save that store_fix_base() has begun, 0 = none. */
-uint64_t store_saving_from(const struct store *st)
+uint64_t activity_lowest_frozen(const struct store *st, uint64_t from)
+{
+	return activity_lowest(st, "saving", 0, from);
+}
+
+uint64_t activity_lowest_backup(const struct store *st, uint64_t from)
+{
+	return activity_lowest(st, "saving", BACKUP_BYTES, from);
+}
+
+uint64_t activity_lowest_moving(const struct store *st, uint64_t from)
+{
+	return activity_lowest(st, "needed", 0, from);
+}
+
+/* Read the save that store_fix_base() has begun. That function resets the progress first. */
+void activity_read_save(const struct store *st, struct application_facts *a)
 {
 	const off64_t byte = activity_find(st, "saving", 1, BACKUP_BYTES - 1);
 
-	return byte < 0 ? 0 : (uint64_t)byte;
+	if (byte < 0)
+		return;
+	a->saving = (uint64_t)byte;
+	a->progress.at = activity_read_progress(st);
+	a->progress.read_at = nl_now();
 }
 
 /* Call this each second in which a save has got further. */
@@ -186,36 +203,6 @@ void store_note_progress(const struct store *st)
 	if (nl_mode(st->nl)->served)
 		return remote_note_progress(st);
 	activity_write_progress(st, nl_now());
-}
-
-/* Like store_saving_from(), but only if the save has just got further. */
-uint64_t store_save_advances(const struct store *st)
-{
-	const uint64_t last = activity_read_progress(st);
-
-	return last && nl_now() - last < PROGRESS_LASTS ? store_saving_from(st) : 0;
-}
-
-/* A save without "freeze" tells no progress, and so never counts as hung. */
-bool store_save_hangs(const struct store *st)
-{
-	const uint64_t last = store_saving_from(st) ? activity_read_progress(st) : 0;
-
-	return last && nl_now() - last >= PROGRESS_STALLS;
-}
-
-/* Get the time at which the present save or load last got further, 0 = it does not tell. */
-uint64_t store_progress_time(const struct store *st)
-{
-	if (store_saving_from(st))
-		return activity_read_progress(st);
-	return activity_is_flocked(st) ? store_vitals(st).alive_at : 0;
-}
-
-/* Is a state of this node on its way to a member? */
-bool store_is_sending(const struct store *st)
-{
-	return activity_lowest(st, "needed", 0);
 }
 
 /*
@@ -228,24 +215,7 @@ int store_keep_after(struct store *st, uint64_t instance, bool needed)
 			     MAX(instance, 1) + (needed ? 0 : BACKUP_BYTES));
 }
 
-/* Get the instance of a state on its way, see trim_kept(). P22 */
-uint64_t store_kept(const struct store *st, bool *needed)
-{
-	struct trim_activity a = { .hangs = store_save_hangs(st) };
-
-	/* In this order, a state that goes from one stage to the next shows in one of them. */
-	a.frozen = activity_lowest(st, "saving", 0);
-	a.backup = activity_lowest(st, "saving", BACKUP_BYTES);
-	a.requested = store_is_needed(st);
-	a.refused = a.requested && store_state_is_wanted(st);
-	a.snapshot = a.requested ? store_peek(st) : 0;
-	if (a.snapshot == UINT64_MAX || a.snapshot < st->group.trim)
-		a.snapshot = 0;
-	a.moving = activity_lowest(st, "needed", 0);
-	return trim_kept(&a, needed);
-}
-
-/* Show that this helper heeds store_saving_from(). @lock is its descriptor of the file "helper". */
+/* Show that this helper heeds store_fix_base(). @lock is its descriptor of the file "helper". */
 void store_heed_saves(int lock)
 {
 	fcntl64(lock, F_OFD_SETLK, &(struct flock64){ .l_type = F_RDLCK, .l_len = 1 });

@@ -20,7 +20,6 @@
 #define CONDITIONS	"conditions"
 #define SLOT		((off64_t)sizeof(struct condition_text))
 #define VITALS_AT(i)	(CONDITIONS_MAX * SLOT + (i) * (off64_t)sizeof(struct vitals))
-#define HUNG_AFTER	20000000	/* microseconds without a sign of life */
 
 static int lock_bytes(int fd, short type, off64_t start, off64_t length)
 {
@@ -182,12 +181,4 @@ struct vitals store_vitals(const struct store *st)
 	}
 	close(fd);
 	return found;
-}
-
-/* Get the microseconds for which the application has hung, 0 = it is not known to hang. */
-uint64_t store_hung_for(const struct store *st)
-{
-	const uint64_t last = store_vitals(st).alive_at, now = nl_now();
-
-	return last && now >= last + HUNG_AFTER ? now - last : 0;
 }

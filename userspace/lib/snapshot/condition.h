@@ -44,6 +44,5 @@ struct condition_slot {
 int store_show_condition(struct store *st, struct condition_slot *slot, const struct condition *c);
 int store_find_conditions(const struct store *st, struct condition all[CONDITIONS_MAX]);
 struct vitals store_vitals(const struct store *st);
-uint64_t store_hung_for(const struct store *st);
 
 #endif /* PAXOSNL_CONDITION_H */

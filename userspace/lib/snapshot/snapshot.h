@@ -12,9 +12,8 @@
 
 #include <linux/paxos_snapshot.h>
 
-#include "logic/room.h"
+#include "logic/node.h"
 #include "logic/session.h"
-#include "logic/trim.h"
 
 #define SNAPSHOT_MAGIC		"paxossn1"	/* the last character is the version */
 #define SNAPSHOT_VERSION	1
@@ -231,18 +230,17 @@ int store_begin_saving(struct store *st);
 void store_end_saving(int fd);
 bool store_is_saving(struct store *st);
 int store_keep_running(struct store *st, int *fd);
-bool store_is_running(const struct store *st);
 int store_fix_base(struct store *st, uint64_t instance, const struct label *label, struct fixed *f);
-uint64_t store_saving_from(const struct store *st);
 void store_note_progress(const struct store *st);
-uint64_t store_save_advances(const struct store *st);
-bool store_save_hangs(const struct store *st);
-uint64_t store_progress_time(const struct store *st);
-bool store_is_sending(const struct store *st);
 int store_keep_after(struct store *st, uint64_t instance, bool needed);
-uint64_t store_kept(const struct store *st, bool *needed);
 void store_heed_saves(int lock);
 bool store_heeds_save(const struct store *st, const struct fixed *f);
+bool activity_is_attached(const struct store *st);
+bool activity_is_flocked(const struct store *st);
+void activity_read_save(const struct store *st, struct application_facts *a);
+uint64_t activity_lowest_frozen(const struct store *st, uint64_t from);
+uint64_t activity_lowest_backup(const struct store *st, uint64_t from);
+uint64_t activity_lowest_moving(const struct store *st, uint64_t from);
 
 /* want.c: who waits for the state of an application, and which entries the node has skipped */
 
@@ -263,13 +261,9 @@ void store_note_answers(const struct store *st, const struct answers *a);
 bool store_needs_answers(const struct store *st);
 void store_ask_save(const struct store *st);
 bool store_save_is_asked(const struct store *st);
-bool store_state_is_wanted(const struct store *st);
 void store_note_unsaved(const struct store *st, int error);
-uint64_t store_room_tried(const struct store *st);
-bool store_save_is_overdue(struct store *st);
 void store_note_need(const struct store *st);
-bool store_is_needed(const struct store *st);
-bool store_is_busy(struct store *st);
+void store_note_busy(const struct store *st);
 void store_note_application(const struct store *st);
 int store_require_application(struct store *st);
 int store_flush_mark(struct store *st);
@@ -281,23 +275,41 @@ void store_announce_application(struct store *st);
 struct trim_view store_mark_view(const struct store *st);
 int store_read_mark(const struct store *st);
 void store_note_copy(const struct store *st, uint64_t instance);
-bool store_is_copy(struct store *st);
 void store_note_skipped(const struct store *st, uint64_t instance);
 uint64_t store_skipped(const struct store *st);
+struct save_request want_read_request(const struct store *st);
+struct stamp want_read_stamp(const struct store *st, const char *file);
+uint64_t want_read_copied(const struct store *st);
 
 /* space.c */
 
-uint64_t store_snapshot_size(const struct store *st);
-uint64_t store_state_size(const struct store *st);
-struct room store_room(const struct store *st);
+struct disk_facts space_read_disk(const struct store *st, uint64_t device);
 uint64_t store_lacks_room(const struct store *st, uint64_t bytes);
 uint64_t store_reserve(const struct store *st);
-uint64_t store_save_lacks(const struct store *st);
-bool store_save_is_blocked(const struct store *st);
 int store_make_room(struct store *st);
 
-/* view.c */
+/* view.c: one reading of the directory */
 
+/* The parts of &struct node_facts that come from locks and small files. */
+enum facts_part {
+	FACTS_ATTACHED		= 1 << 0,
+	FACTS_VITALS		= 1 << 1,
+	FACTS_SAVE		= 1 << 2,
+	FACTS_REQUEST		= 1 << 3,
+	FACTS_WORK		= 1 << 4,
+	FACTS_HAS_POSITION	= 1 << 5,
+	FACTS_DISK		= 1 << 6,
+	FACTS_COPIED		= 1 << 7,
+	FACTS_APPLICATION = FACTS_ATTACHED | FACTS_VITALS | FACTS_SAVE | FACTS_REQUEST | FACTS_WORK,
+	FACTS_ROOM = FACTS_ATTACHED | FACTS_VITALS | FACTS_HAS_POSITION | FACTS_DISK,
+};
+
+struct node_facts facts_begin(const struct store *st, unsigned int parts);
+void facts_read(const struct store *st, struct node_facts *f, unsigned int parts);
+int facts_read_log(struct store *st, struct node_facts *f, struct snapshot *s);
+void facts_read_position(struct store *st, struct node_facts *f);
+void facts_read_repair(struct store *st, struct node_facts *f);
+bool store_is_copy(struct store *st);
 int store_view(struct store *st, struct trim_view *v, struct snapshot *s);
 
 /* failed.c: applications that have failed; @saves = the one that has the node's state */

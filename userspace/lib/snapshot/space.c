@@ -8,42 +8,41 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "condition.h"
 #include "netlink/nl.h"
+#include "snapshot.h"
 
-/* ext4 counts up to this many bytes as free, but does not let even root use them. */
-#define WITHHELD	(16 * 1024 * 1024)
-
-uint64_t store_snapshot_size(const struct store *st)
+static uint64_t space_file_size(const struct store *st, const char *name)
 {
 	char path[PATH_MAX];
 	struct stat file;
 
-	return stat(store_path(st, "snapshot", path), &file) ? 0 : (uint64_t)file.st_size;
+	return stat(store_path(st, name, path), &file) ? 0 : (uint64_t)file.st_size;
 }
 
-/* Get the size that the application has told, or else that of the snapshot; 0 = not known. */
-uint64_t store_state_size(const struct store *st)
+/* @device is that of the application's files, 0 = not known. */
+struct disk_facts space_read_disk(const struct store *st, uint64_t device)
 {
-	return store_vitals(st).size ? : store_snapshot_size(st);
-}
-
-/* A store of unknown size counts as large. It may be unable to use the blocks for root. */
-struct room store_room(const struct store *st)
-{
-	struct room r = { .free = UINT64_MAX, .log_size = st->group.log_size };
+	struct disk_facts d = { .free = UINT64_MAX, .snapshot = space_file_size(st, "snapshot") };
 	struct statvfs fs;
-	uint64_t for_root;
+	struct stat dir;
 
-	if (store_has_position(st) || store_vitals(st).device)
-		r.store = store_state_size(st) ? : UINT64_MAX;
-	if (statvfs(st->dir, &fs) || !fs.f_blocks)
-		return r;
-	r.free = (uint64_t)fs.f_bavail * fs.f_frsize;
-	for_root = (uint64_t)fs.f_bfree * fs.f_frsize;
-	if (!r.store && for_root > r.free + WITHHELD)
-		r.free = for_root - WITHHELD;
-	return r;
+	if (statvfs(st->dir, &fs))
+		return d;
+	d.read_only = fs.f_flag & ST_RDONLY;
+	if (fs.f_blocks) {
+		d.free = (uint64_t)fs.f_bavail * fs.f_frsize;
+		d.free_for_root = (uint64_t)fs.f_bfree * fs.f_frsize;
+	}
+	d.received = space_file_size(st, "received");
+	d.has_store = device && !stat(st->dir, &dir) && (uint32_t)dir.st_dev == device;
+	return d;
+}
+
+static struct room store_room(const struct store *st)
+{
+	const struct node_facts f = facts_begin(st, FACTS_ROOM);
+
+	return node_room(&f);
 }
 
 /* Get the free bytes that the directory lacks for writing @bytes more of a state, 0 = none. */
@@ -62,44 +61,12 @@ uint64_t store_reserve(const struct store *st)
 	return r.store ? room_reserve(r.store, r.log_size) : 0;
 }
 
-/*
- * Under the other policies, only the snapshot shows the application to a helper of 0.2. A state of
- * unknown size may not fit in its place either.
- */
+/* The caller has locked the directory. A state that is on its way to a member stays. */
 static bool space_may_drop(const struct store *st)
 {
-	const uint32_t policy = st->group.trim_policy;
+	const struct node_facts f = facts_begin(st, FACTS_ROOM);
 
-	return (policy == PAXOS_TRIM_AUTO || policy == PAXOS_TRIM_AFTER_SNAPSHOT) &&
-	       store_has_position(st) && store_is_running(st) && store_vitals(st).size;
-}
-
-static uint64_t space_lacks_after_drop(const struct store *st, uint64_t lacking)
-{
-	const uint64_t gain = lacking && space_may_drop(st) ? store_snapshot_size(st) : 0;
-
-	return lacking - MIN(lacking, gain);
-}
-
-/* Get the free bytes that the next save lacks. What a running one has written is not lacking. */
-uint64_t store_save_lacks(const struct store *st)
-{
-	const uint64_t tried = store_room_tried(st);
-	struct room r = store_room(st);
-	char path[PATH_MAX];
-	struct stat file;
-
-	if (r.free != UINT64_MAX && !stat(store_path(st, "received", path), &file))
-		r.free += (uint64_t)file.st_size;
-	/* The size may be unknown or too low. */
-	return space_lacks_after_drop(st, room_lacking(&r, store_state_size(st))) ? :
-	       r.free < tried + tried / 4 ? tried + tried / 4 - r.free : 0;
-}
-
-/* Is a store asked for a save that has no room? A full disk leaves the file "wanted" empty. */
-bool store_save_is_blocked(const struct store *st)
-{
-	return store_save_is_asked(st) && store_reserve(st) && store_save_lacks(st);
+	return node_may_drop_snapshot(&f) && !activity_lowest_moving(st, f.trim);
 }
 
 /* A running store that has flushed a later state replaces the snapshot in all its uses. P22 */
@@ -113,8 +80,7 @@ static void space_drop_snapshot(struct store *st)
 	    !store_keep_sessions(st, &durable, st->group.trim) && !store_flush(st))
 		lock = store_lock(st, "lock", LOCK_EX);
 	if (lock >= 0) {
-		if (space_may_drop(st) && !store_is_sending(st) && store_saved(st) &&
-		    store_peek(st) <= durable.instance)
+		if (space_may_drop(st) && store_saved(st) && store_peek(st) <= durable.instance)
 			unlink(store_path(st, "snapshot", path));
 		store_unlock(lock);
 	}
@@ -140,13 +106,15 @@ static bool space_drop_received(struct store *st)
  */
 int store_make_room(struct store *st)
 {
-	const uint64_t size = store_vitals(st).size;
+	const struct node_facts f = facts_begin(st, FACTS_ROOM);
+	const uint64_t size = f.application.size;
+	const struct room room = node_room(&f);
 	uint64_t lacking;
 
-	if (!store_lacks_room(st, store_state_size(st)) || !space_drop_received(st))
+	if (!room_lacking(&room, node_state_size(&f)) || !space_drop_received(st))
 		return 0;
-	lacking = store_lacks_room(st, store_state_size(st));
-	if (lacking && !space_lacks_after_drop(st, lacking))
+	lacking = store_lacks_room(st, node_state_size(&f));
+	if (lacking && !node_lacks_after_drop(&f, lacking))
 		space_drop_snapshot(st);
 	if (!size || !store_lacks_room(st, size))
 		return 0;

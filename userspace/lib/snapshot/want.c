@@ -17,11 +17,6 @@
 #include "netlink/nl.h"
 #include "snapshot.h"
 
-/* Times are in microseconds. A member that waits asks at least once a second. */
-#define ASK_GAP		5000000	/* a longer gap between two requests ends a wait */
-#define NEED_GAP	6000000	/* a transfer pauses for less */
-#define ASK_OVERDUE	5000000	/* a longer wait is a fault */
-
 /* The file "wanted": times of the first and the last request of a wait, see nl_now(). */
 struct wanted {
 	uint64_t first;
@@ -88,21 +83,37 @@ static void want_write(const struct store *st, const char *file, const void *byt
 	close(fd);
 }
 
-static bool want_is_recent(const struct store *st, struct wanted *w)
+struct save_request want_read_request(const struct store *st)
 {
-	return want_read(st, "wanted", w, sizeof(*w)) && nl_now() - w->last < ASK_GAP;
+	struct unsaved u;
+	const ssize_t length = want_read_some(st, "wanted", &u, sizeof(u));
+	struct save_request request = { .exists = length >= 0 };
+	char path[PATH_MAX];
+
+	if (length < 0 && length != -ENOENT)
+		request.exists = !access(store_path(st, "wanted", path), F_OK);
+	if (length >= (ssize_t)sizeof(u.wanted)) {
+		request.first = u.wanted.first;
+		request.last = (struct stamp){ u.wanted.last, nl_now() };
+	}
+	if (length == sizeof(u)) {
+		request.failures = u.count;
+		request.room = u.room;
+	}
+	return request;
 }
 
 /* Ask the node's application for a snapshot. The next snapshot ends the request. */
 void store_ask_save(const struct store *st)
 {
+	struct save_request request;
 	struct wanted w;
 
 	if (nl_mode(st->nl)->served)
 		return remote_mark(st, PAXOS_ACCESS_ASK);
-	if (!want_is_recent(st, &w))
-		w.first = nl_now();
-	w.last = nl_now();
+	request = want_read_request(st);
+	application_ask(&request, nl_now());
+	w = (struct wanted){ request.first, request.last.at };
 	want_write(st, "wanted", &w, sizeof(w), false);
 }
 
@@ -115,64 +126,33 @@ bool store_save_is_asked(const struct store *st)
 	return !access(store_path(st, "wanted", path), F_OK);
 }
 
-/* Is an application or a command still asking for a state? */
-bool store_state_is_wanted(const struct store *st)
-{
-	struct wanted w;
-
-	return want_is_recent(st, &w);
-}
-
-static struct unsaved want_read_unsaved(const struct store *st)
-{
-	struct unsaved u;
-
-	return want_read(st, "wanted", &u, sizeof(u)) ? u : (struct unsaved){ .count = 0 };
-}
-
 /* Record the result of a save. Through the socket, the service does that. */
 void store_note_unsaved(const struct store *st, int error)
 {
-	struct unsaved u;
+	struct node_facts f;
 	char path[PATH_MAX];
+	struct unsaved u;
+	struct room room;
 	int fd;
 
 	if (!error || error == -EAGAIN || error == -EEXIST || error == -ERANGE ||
 	    nl_mode(st->nl)->served)
 		return;
+	f = facts_begin(st, FACTS_ROOM | FACTS_REQUEST);
+	room = node_room(&f);
 	/* That shows without a record, and ends as soon as there is room. */
-	if (error == -ENOSPC && store_lacks_room(st, store_state_size(st)))
+	if (error == -ENOSPC && room_lacking(&room, node_state_size(&f)))
 		return;
 	fd = open(store_path(st, "wanted", path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	if (fd < 0)
 		return;
-	u = want_read_unsaved(st);
-	u.count++;
-	u.room = error == -ENOSPC ? store_room(st).free : 0;
+	u.count = f.application.request.failures + 1;
+	u.room = error == -ENOSPC ? room.free : 0;
 	if (u.room == UINT64_MAX)
 		u.room = 0;
 	snapshot_write_at(fd, (char *)&u + sizeof(u.wanted), sizeof(u) - sizeof(u.wanted),
 			  sizeof(u.wanted));
 	close(fd);
-}
-
-/* See &unsaved.room. */
-uint64_t store_room_tried(const struct store *st)
-{
-	return want_read_unsaved(st).room;
-}
-
-/* Does a member wait for a snapshot that no application saves? It does not ask during a save. */
-bool store_save_is_overdue(struct store *st)
-{
-	const bool fails = want_read_unsaved(st).count > 1;
-	struct wanted w;
-
-	if (store_save_is_blocked(st))
-		return true;
-	if (!want_is_recent(st, &w))
-		return fails && store_is_saving(st);
-	return fails || (w.last - w.first >= ASK_OVERDUE && !store_is_saving(st));
 }
 
 /* For a while, let no trim by a durable position pass the snapshot, which is needed. */
@@ -184,27 +164,21 @@ void store_note_need(const struct store *st)
 		want_write(st, "needed", &now, sizeof(now), false);
 }
 
-static bool want_is_fresh(const struct store *st, const char *file)
+struct stamp want_read_stamp(const struct store *st, const char *file)
 {
-	uint64_t last;
+	uint64_t at;
 
-	return want_read(st, file, &last, sizeof(last)) && nl_now() - last < NEED_GAP;
+	if (!want_read(st, file, &at, sizeof(at)))
+		return (struct stamp){ 0 };
+	return (struct stamp){ at, nl_now() };
 }
 
-bool store_is_needed(const struct store *st)
-{
-	return want_is_fresh(st, "needed");
-}
-
-/* Is a service saving or loading, or was it at a recent call? Its node must then catch up. */
-bool store_is_busy(struct store *st)
+/* See &application_facts.worked. */
+void store_note_busy(const struct store *st)
 {
 	const uint64_t now = nl_now();
 
-	if (!store_is_saving(st))
-		return want_is_fresh(st, "saving");
 	want_write(st, "saving", &now, sizeof(now), false);
-	return true;
 }
 
 /* Count the parts of the mark that fit the group. An earlier release wrote only the identity. */
@@ -374,20 +348,12 @@ void store_note_copy(const struct store *st, uint64_t instance)
 	want_write(st, "copied", &instance, sizeof(instance), false);
 }
 
-/* Does the node trim by the states of members, because no application has saved one here? */
-bool store_is_copy(struct store *st)
+/* Returns UINT64_MAX if no snapshot has come from a member. */
+uint64_t want_read_copied(const struct store *st)
 {
-	const struct trim_view v = store_mark_view(st);
-	struct snapshot s;
 	uint64_t copied;
-	bool copy;
 
-	store_find_newest(st, &s);
-	copy = trim_needs_state(&v) && !s.durable &&
-	       (!s.has_state || (want_read(st, "copied", &copied, sizeof(copied)) &&
-				 copied == s.instance));
-	snapshot_close(&s);
-	return copy;
+	return want_read(st, "copied", &copied, sizeof(copied)) ? copied : UINT64_MAX;
 }
 
 void store_note_skipped(const struct store *st, uint64_t instance)

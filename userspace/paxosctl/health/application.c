@@ -28,9 +28,12 @@ static const char *printable(char *text)
 static void found_condition(struct health *h, struct condition *c)
 {
 	const bool alarm = c->level == PAXOSNL_HEALTH_ALARM;
-	const bool fault = alarm ? !h->skips_alarms : c->level == PAXOSNL_HEALTH_FAULT;
+	const enum severity severity = health_judge_report(c->level, h->skips_alarms);
+	const bool fault = severity == SEVERITY_FAULT;
 	const size_t before = h->count;
 
+	if (!severity)
+		return;
 	(fault ? found_fault : found_warning)(h, alarm ? IS_ALARM : IS_REPORTED, 0,
 		"an application reports: %s",
 		*c->says.text ? printable(c->says.text) : "a text that it could not write");
@@ -48,12 +51,11 @@ void check_applications(struct health *h)
 {
 	static struct condition all[CONDITIONS_MAX];
 	const uint64_t end = now_ms() + ATTACH_MS;
-	const uint64_t hung = store_hung_for(&h->st);
 	int count, i;
 
-	if (hung)
-		found_fault(h, IS_HUNG, 0, "the application or its disk has hung for %" PRIu64 " s",
-			    hung / 1000000);
+	found_symptom(h, SYMPTOM_HUNG, IS_HUNG, 0,
+		      "the application or its disk has hung for %" PRIu64 " s",
+		      h->verdict.symptom[SYMPTOM_HUNG].number / 1000);
 	while (!(count = store_find_conditions(&h->st, all)) && kv_is_expected(h)) {
 		if (now_ms() >= end)
 			return found_fault(h, IS_KV_DOWN, 0,
@@ -64,6 +66,5 @@ void check_applications(struct health *h)
 		found_warning(h, IS_REPORTED, 0, "cannot read the reports of applications in %s: %s",
 			      h->st.dir, strerror(-count));
 	for (i = 0; i < count; i++)
-		if (all[i].level != PAXOSNL_HEALTH_GOOD)
-			found_condition(h, &all[i]);
+		found_condition(h, &all[i]);
 }

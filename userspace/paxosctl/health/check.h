@@ -3,6 +3,7 @@
 #ifndef PAXOSCTL_CHECK_H
 #define PAXOSCTL_CHECK_H
 
+#include "logic/health.h"
 #include "snapshot/snapshot.h"
 #include "util/report.h"
 
@@ -104,10 +105,9 @@ struct sends {
  * @history: that of the service, and what this check adds
  * @drops: see &struct verdict
  * @dropped: likewise
- * @copies: voters that have a copy of the application's state
- * @enough: how many are enough, 0 = they were not counted
+ * @facts: the one reading of the node's directory, and the members' answers
+ * @verdict: the judgement of these
  * @has_rebuild: the helper has told its phase
- * @rebuild: that phase
  * @count: number of findings
  * @finding: the findings
  */
@@ -134,10 +134,9 @@ struct health {
 	struct history history;
 	uint64_t drops;
 	uint64_t dropped;
-	uint32_t copies;
-	uint32_t enough;
+	struct health_facts facts;
+	struct health_verdict verdict;
 	bool has_rebuild;
-	struct rebuild_status rebuild;
 	size_t count;
 	struct finding finding[FINDINGS_MAX];
 };
@@ -148,6 +147,8 @@ void found_fault(struct health *h, enum finding_kind kind, uint32_t node, const 
 	__attribute__((format(printf, 4, 5)));
 void found_warning(struct health *h, enum finding_kind kind, uint32_t node, const char *format, ...)
 	__attribute__((format(printf, 4, 5)));
+bool found_symptom(struct health *h, enum symptom_kind symptom, enum finding_kind kind,
+		   uint32_t node, const char *format, ...) __attribute__((format(printf, 5, 6)));
 #define found_doubt(h, ...)	((h)->watch.doubts = true, found_fault(h, __VA_ARGS__))
 const char *kind_id(enum finding_kind kind);
 const char *finding_remedy(const struct health *h, const struct finding *f, char text[ERROR_MAX]);
@@ -168,9 +169,10 @@ void check_drops(struct health *h);
 void check_elections(struct health *h);
 void check_tcp(struct health *h);
 void check_state(struct health *h);
-void check_room(struct health *h);
+void tell_room(struct health *h);
 void check_placement(struct health *h);
-void check_rebuild(struct health *h);
+void read_rebuild(struct health *h);
+void tell_rebuild(struct health *h);
 void print_rebuild(const struct health *h);
 void check_applications(struct health *h);
 void check_service(struct health *h);

@@ -216,6 +216,21 @@ void found_warning(struct health *h, enum finding_kind kind, uint32_t node, cons
 	va_end(args);
 }
 
+/* Add a finding if the verdict has @symptom. Returns true if that is a fault. */
+bool found_symptom(struct health *h, enum symptom_kind symptom, enum finding_kind kind,
+		   uint32_t node, const char *format, ...)
+{
+	const enum severity severity = h->verdict.symptom[symptom].severity;
+	va_list args;
+
+	if (!severity)
+		return false;
+	va_start(args, format);
+	finding_add(h, kind, severity == SEVERITY_FAULT, node, format, args);
+	va_end(args);
+	return severity == SEVERITY_FAULT;
+}
+
 const char *kind_id(enum finding_kind kind)
 {
 	return kinds[kind].id;

@@ -194,9 +194,9 @@ static int health_print(const struct health *h)
 	if (p->json)
 		print_warnings(h);
 	print_array_end(p);
-	if (p->json && h->enough) {
-		print_number(p, "copies", NULL, h->copies);
-		print_number(p, "enough-copies", NULL, h->enough);
+	if (p->json && h->verdict.enough) {
+		print_number(p, "copies", NULL, h->verdict.copies);
+		print_number(p, "enough-copies", NULL, h->verdict.enough);
 	}
 	print_rebuild(h);
 	print_object_begin(p, "module");

@@ -5,18 +5,15 @@
 
 #include "check.h"
 #include "helper/run.h"
-#include "logic/remedy.h"
 
 #define MIB		(1024 * 1024)
 
-/* The rate of writes is that of the last one or two periods. Times are in ms. */
+/* The rate of writes is that of the last one or two periods of so many ms. */
 #define PERIOD		60000
-#define PERIOD_MIN	10000
 
 #define RAISE		"run \"paxosctl group set %s log-size %" PRIu64 "M\" on each host"
 
-/* Get the bytes of the log that were recently filled in a ms, 0 = not known. */
-static double write_rate(const struct health *h)
+static void read_growth(struct health *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	struct growth last, next;
@@ -33,12 +30,23 @@ static double write_rate(const struct health *h)
 		next.at[0] = known ? last.at[1] : next.at[1];
 		report_growth(h->name, &next);
 	}
-	/* The memory of a short log tells little about the size of its entries. */
-	if (!known || now - last.at[0].time < PERIOD_MIN || g->log_used < g->log_size / 8 ||
-	    g->prefix <= g->trim)
-		return 0;
-	return (double)g->log_used / (double)(g->prefix - g->trim) *
-	       (double)(g->prefix - last.at[0].prefix) / (double)(now - last.at[0].time);
+	h->facts.written = known ? g->prefix - last.at[0].prefix : 0;
+	h->facts.period = known ? now - last.at[0].time : 0;
+}
+
+/* Add the reports of the helper and of earlier checks to the facts. */
+void read_rebuild(struct health *h)
+{
+	struct health_facts *f = &h->facts;
+
+	h->has_rebuild = report_read_phase(h->name, &f->rebuild) && helper_probe(&h->st) > 0;
+	if (!h->has_rebuild)
+		f->rebuild = (struct rebuild_status){ PHASE_IDLE };
+	if (!report_read_rebuilt(h->name, &f->rebuilt))
+		f->rebuilt = (struct rebuilt){ .time = 0 };
+	if (f->node.has_position)
+		read_growth(h);
+	f->now = now_ms();
 }
 
 static const struct {
@@ -68,7 +76,7 @@ static const struct {
 /* Only the helper of this release's service tells its phase. */
 void print_rebuild(const struct health *h)
 {
-	const struct rebuild_status *s = &h->rebuild;
+	const struct rebuild_status *s = &h->facts.rebuild;
 	struct print *p = &h->ctl->print;
 
 	if (h->has_rebuild && p->json) {
@@ -88,30 +96,20 @@ void print_rebuild(const struct health *h)
 	}
 }
 
-void check_rebuild(struct health *h)
+void tell_rebuild(struct health *h)
 {
-	const bool pauses = h->has_rebuild && h->rebuild.obstacle == OBSTACLE_LOG_SHORT;
-	const uint64_t log_size = h->st.group.log_size, state = store_state_size(&h->st);
-	uint64_t ms, needed = 0;
-	struct rebuilt last;
+	const struct symptom *s = h->verdict.symptom;
+	const struct rebuilt *last = &h->facts.rebuilt;
 
-	if (!report_read_rebuilt(h->name, &last))
-		last = (struct rebuilt){ .time = 0 };
-	ms = remedy_rebuild_time(state, &last);
-	if (store_has_position(&h->st))
-		needed = remedy_log_size(log_size, write_rate(h), ms);
-	if (remedy_log_was_short(&last, log_size, now_ms())) {
-		(pauses ? found_fault : found_warning)(h, IS_LOG_SHORT, 0,
-			"the log has not lasted for this node's rebuild of %" PRIu64
-			" MiB, which takes about %" PRIu64 " s: " RAISE, last.bytes / MIB,
-			last.ms / 1000, h->name, last.log_size / MIB);
-		if (pauses)
-			h->finding[h->count - 1].remedy =
-				"set that size, or pause the writes, and the rebuild begins again";
-	} else if (state >= MIB && needed) {
-		found_warning(h, IS_LOG_SHORT, 0,
-			      "at the recent rate of writes, the log would not last for a rebuild of %"
-			      PRIu64 " MiB, which may take %" PRIu64 " s: " RAISE, state / MIB,
-			      ms / 1000, h->name, needed / MIB);
-	}
+	if (found_symptom(h, SYMPTOM_LOG_WAS_SHORT, IS_LOG_SHORT, 0,
+			  "the log has not lasted for this node's rebuild of %" PRIu64
+			  " MiB, which takes about %" PRIu64 " s: " RAISE, last->bytes / MIB,
+			  last->ms / 1000, h->name, s[SYMPTOM_LOG_WAS_SHORT].number / MIB))
+		h->finding[h->count - 1].remedy =
+			"set that size, or pause the writes, and the rebuild begins again";
+	found_symptom(h, SYMPTOM_LOG_SHORT, IS_LOG_SHORT, 0,
+		      "at the recent rate of writes, the log would not last for a rebuild of %"
+		      PRIu64 " MiB, which may take %" PRIu64 " s: " RAISE,
+		      node_state_size(&h->facts.node) / MIB, h->verdict.rebuild_ms / 1000, h->name,
+		      s[SYMPTOM_LOG_SHORT].number / MIB);
 }

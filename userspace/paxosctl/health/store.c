@@ -1,25 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The health of the log and of the snapshots: can the next trim happen, and what would be lost? */
+/* Reads the facts of the log and the snapshots, and puts the verdict of logic/health.c in words. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "check.h"
-#include "helper/run.h"
-#include "snapshot/condition.h"
 #include "trim/trim.h"
 
 #define MIB		(1024 * 1024)
 
-/* Would the log be filling with only the entries that the policy keeps? */
-static bool keeps_too_much(const struct paxosnl_group *g)
-{
-	const uint64_t entries = g->prefix - g->trim;
-
-	return g->trim_policy == PAXOS_TRIM_KEEP &&
-	       (entries <= g->keep || g->log_used / entries * g->keep > g->log_size / 4 * 3);
-}
+/* The file of an application that has failed. */
+struct failure {
+	bool saves;
+	int error;
+	struct failed record;
+};
 
 static void found_stalled(struct health *h, const char *cause)
 {
@@ -29,34 +25,43 @@ static void found_stalled(struct health *h, const char *cause)
 	found_fault(h, IS_STALLED, node, "%s; %s", cause, text);
 }
 
-/* An application that waits for the state of a member has not stalled. */
-static bool waits_for_save(struct store *st)
+static enum log_verdict look_at_log(struct health *h)
 {
-	struct trim_view v;
+	struct node_facts f = facts_begin(&h->st, 0);
+	enum log_verdict verdict;
 
-	store_view(st, &v, NULL);
-	return trim_awaits_state(&v) && !(trim_is_passed(&v) && store_state_is_wanted(st));
+	/* Only the cause of a late trim needs the directory. */
+	f.file = FILE_UNREADABLE;
+	verdict = health_judge_log(&f, h->watch.trim);
+	if (verdict != LOG_TRIM_LATE || h->hidden)
+		return verdict;
+	facts_read_log(&h->st, &f, NULL);
+	facts_read(&h->st, &f, FACTS_REQUEST);
+	return health_judge_log(&f, h->watch.trim);
 }
 
-/* A busy log is nearly full most of the time, which is no fault while it is trimmed. */
 void check_log(struct health *h)
 {
-	const struct paxosnl_group *g = &h->st.group;
-
-	if (g->needs_snapshot)
+	if (h->st.group.needs_snapshot)
 		found_fault(h, IS_NEEDS_SNAPSHOT, 0, NEEDS_SNAPSHOT);
-	h->watch.trimmed |= !group_filling(g) || (g->trim > h->watch.trim && !keeps_too_much(g));
 	if (h->watch.trimmed)
 		return;
-	if (g->trim_policy <= PAXOS_TRIM_MANUAL) {
+	switch (look_at_log(h)) {
+	case LOG_FINE:
+		h->watch.trimmed = true;
+		break;
+	case LOG_MANUAL:
 		found_fault(h, IS_LOG_FILLING, 0, "the log is filling: trim it on this host");
-	} else if (keeps_too_much(g)) {
+		break;
+	case LOG_KEEPS_MUCH:
 		found_doubt(h, IS_LOG_FILLING, 0, "the log is filling: the policy keeps too much");
-	} else if (!h->hidden && waits_for_save(&h->st)) {
+		break;
+	case LOG_AWAITS_SAVE:
 		found_stalled(h,
 			      "the application has stalled: nothing is trimmed until it saves a snapshot");
 		found_doubt(h, IS_STALLED, 0, "the log is filling: the snapshot is too old");
-	} else {
+		break;
+	case LOG_TRIM_LATE:
 		found_doubt(h, IS_TRIM_LATE, 0, "the log is filling, and is not being trimmed");
 	}
 }
@@ -78,39 +83,21 @@ static void explain_late_trim(struct health *h, struct finding *f)
 	snapshot_close(&s);
 }
 
-/* Returns true if the node has trimmed past its application, and may stay without a state. */
-static bool check_copies(struct health *h, const struct rebuild_view *node)
+static void tell_copies(struct health *h)
 {
-	const struct trim_view *v = &node->log;
-	const bool passed = trim_is_passed(v);
-	struct trim_members m;
-	uint32_t voters;
-	bool rests;
+	const uint32_t voters = nodes_count(h->facts.members.present.nodes);
 
-	if (v->policy != PAXOS_TRIM_AUTO || !v->trim ||
-	    !(passed || v->running || v->file == FILE_POSITION))
-		return false;
-	m = plan_count(&h->st, v, h->closed);
-	if (!m.live && v->file != FILE_POSITION)
-		return false;
-	voters = nodes_count(m.present.nodes);
-	h->copies = nodes_count(trim_holders(&m, 0) & m.present.nodes);
-	h->enough = trim_enough(&m.present);
-	/* The phase may be a round old, and a helper outside the service tells none. */
-	rests = passed && trim_may_rest(&m) && !rebuild_needs_state(node);
-	if (rests)
-		found_warning(h, IS_NO_COPY, 0,
-			      "the log is trimmed past the application, so the group cannot be recovered from this host alone; %u of %u voters have a copy of the state",
-			      h->copies, voters);
-	else if (h->copies < h->enough && voters > 2)
-		found_warning(h, IS_FEW_COPIES, 0,
-			      "only %u of %u voters can show a copy of the state, and with fewer than %u a slow application stops the writes",
-			      h->copies, voters, h->enough);
-	return rests;
+	found_symptom(h, SYMPTOM_PASSED, IS_NO_COPY, 0,
+		      "the log is trimmed past the application, so the group cannot be recovered from this host alone; %u of %u voters have a copy of the state",
+		      h->verdict.copies, voters);
+	found_symptom(h, SYMPTOM_FEW_COPIES, IS_FEW_COPIES, 0,
+		      "only %u of %u voters can show a copy of the state, and with fewer than %u a slow application stops the writes",
+		      h->verdict.copies, voters, h->verdict.enough);
+	found_symptom(h, SYMPTOM_STATE_ALONE, IS_STATE_ALONE, 0,
+		      "only this host has the state of the application: run it on a second host");
 }
 
-/* Returns false unless the state of the application is lost. */
-static bool check_loss(struct health *h, const struct rebuild_view *v)
+static void tell_loss(struct health *h)
 {
 	static const struct {
 		enum finding_kind kind;
@@ -132,85 +119,55 @@ static bool check_loss(struct health *h, const struct rebuild_view *v)
 			"no snapshot has the state of the application, here or at a member that answers",
 		},
 	};
-	const struct remedy remedy = state_find_remedy(&h->st, v, h->closed);
-	const enum state_loss loss = remedy.loss;
-	const bool has_source = loss == STATE_COMES && h->has_rebuild &&
-				h->rebuild.phase > PHASE_ASKING;
+	const uint32_t node = (uint32_t)h->verdict.symptom[SYMPTOM_STATE_MISSING].number;
+	const struct remedy *remedy = &h->facts.remedy;
 	static char text[ERROR_MAX];
 
-	/* The application has its state, and is about to report its position again. */
-	if (loss > STATE_ALONE && loss != STATE_OVERTAKEN && store_is_running(&h->st))
-		return false;
-	if (loss == STATE_ALONE)
-		found_warning(h, IS_STATE_ALONE, 0,
-			      "only this host has the state of the application: run it on a second host");
-	else if (loss)
-		found_fault(h, losses[loss].kind, has_source ? h->rebuild.node : remedy.node, "%s",
-			    losses[loss].text);
-	if (remedy.new_journal) {
+	if (found_symptom(h, SYMPTOM_STATE_MISSING, losses[remedy->loss].kind, node, "%s",
+			  losses[remedy->loss].text) && remedy->new_journal) {
 		finding_remedy(h, &h->finding[h->count - 1], text);
 		strcat(text, ", or follow \"Replace a disk\" in the manual here");
 		h->finding[h->count - 1].remedy = text;
 	}
-	return loss > STATE_ALONE;
+	found_symptom(h, SYMPTOM_NO_SESSIONS, IS_NO_SESSIONS, 0,
+		      "no snapshot has the state of the trimmed entries: save one on any node");
+	found_symptom(h, SYMPTOM_BEGAN_LATE, IS_BEGAN_LATE, 0,
+		      "only other hosts have the entries up to instance %" PRIu64
+		      ", such as node %u: back up there, and keep its disk", h->facts.node.trim,
+		      h->facts.keeper);
 }
 
-/* Any program may end by letting "apply" fail, so one without the state is only a warning. */
-static void check_failed(struct health *h, bool saves)
+static void tell_failure(struct health *h, const struct failure *failure)
 {
-	const char *file = store_failed_file(saves), *name;
-	struct failed f;
-	const int rc = store_find_failed(&h->st, saves, &f);
+	const char *file = store_failed_file(failure->saves), *name;
+	const struct failed *f = &failure->record;
 	char who[300] = "", *label;
 
-	if (rc && rc != -ENODATA)
+	if (failure->error && failure->error != -ENODATA)
 		found_warning(h, IS_FAILED, 0, "cannot read %s/%s: %s", h->st.dir, file,
-			      strerror(-rc));
-	if (rc || (!saves && f.instance <= h->st.group.trim))
+			      strerror(-failure->error));
+	if (failure->error)
 		return;
-	name = *f.label.name ? f.label.name : f.label.topic;
+	name = *f->label.name ? f->label.name : f->label.topic;
 	label = escape(name, strlen(name));
 	if (label && *label)
-		snprintf(who, sizeof(who), " %s\"%.255s\"", *f.label.name ? "" : "of the topic ",
+		snprintf(who, sizeof(who), " %s\"%.255s\"", *f->label.name ? "" : "of the topic ",
 			 label);
 	free(label);
-	if (saves)
-		found_fault(h, IS_FAILED, 0, "the application%s has failed at instance %" PRIu64,
-			    who, f.instance);
+	if (failure->saves)
+		found_symptom(h, SYMPTOM_FAILED, IS_FAILED, 0,
+			      "the application%s has failed at instance %" PRIu64, who,
+			      f->instance);
 	else
-		found_warning(h, IS_FAILED, 0, "a reader%s has failed at instance %" PRIu64
-			      ": run it again, or delete %s/%s", who, f.instance, h->st.dir, file);
+		found_symptom(h, SYMPTOM_READER_FAILED, IS_FAILED, 0,
+			      "a reader%s has failed at instance %" PRIu64
+			      ": run it again, or delete %s/%s", who, f->instance, h->st.dir, file);
 }
 
-/*
- * The application saves for each quarter of the log. Saving a byte costs about as much as deciding
- * one, so it dominates if the state is twice as large as that quarter.
- */
-static void check_saving(struct health *h)
-{
-	struct snapshot s = { .fd = -1 }, durable = { .fd = -1 };
-	struct store *st = &h->st;
-	uint64_t cure = MIB;
-
-	if (st->group.trim && store_find_durable(st, &durable) && !store_find(st, &s) &&
-	    s.state >= MIB && s.state > st->group.log_size / 2 && !store_is_copy(st)) {
-		while (cure < 4 * s.state)
-			cure *= 2;
-		found_warning(h, IS_SAVES_MUCH, 0,
-			      "the application saves %" PRIu64 " MiB for each quarter of the log, which costs more than its values: run \"paxosctl group set %s log-size %"
-			      PRIu64 "M\" on each host, or let it report durable positions",
-			      s.state / MIB, h->name, cure / MIB);
-	}
-	snapshot_close(&durable);
-	snapshot_close(&s);
-}
-
-static void check_demand(struct health *h)
+static void tell_overdue_save(struct health *h)
 {
 	char service[PAXOSNL_NAME_MAX + 1];
 
-	if (!store_save_is_overdue(&h->st) || store_save_is_blocked(&h->st))
-		return;
 	if (demand_is_possible(&h->st, service))
 		found_fault(h, IS_STALLED, 0,
 			    "a member or a backup waits for the state: let the application \"%s\" save it",
@@ -220,50 +177,77 @@ static void check_demand(struct health *h)
 			      "a member waits for a newer snapshot: let the application save one");
 }
 
-/* An application that has told its size would also show that it runs. */
-static void check_running(struct health *h, const struct trim_view *v)
+static void tell_saves(struct health *h)
 {
-	const struct vitals vitals = store_vitals(&h->st);
+	const struct symptom *s = h->verdict.symptom;
 
-	if (!v->running && store_has_position(&h->st) && vitals.size && !vitals.alive_at)
-		found_warning(h, IS_NO_COPY, 0,
-			      "the application does not run, so its files do not count as a copy");
+	if (s[SYMPTOM_SAVE_OVERDUE].severity)
+		tell_overdue_save(h);
+	found_symptom(h, SYMPTOM_STOPPED, IS_NO_COPY, 0,
+		      "the application does not run, so its files do not count as a copy");
+	found_symptom(h, SYMPTOM_SAVES_MUCH, IS_SAVES_MUCH, 0,
+		      "the application saves %" PRIu64 " MiB for each quarter of the log, which costs more than its values: run \"paxosctl group set %s log-size %"
+		      PRIu64 "M\" on each host, or let it report durable positions",
+		      h->facts.node.state_bytes / MIB, h->name, s[SYMPTOM_SAVES_MUCH].number / MIB);
+}
+
+static struct failure_facts read_failure(const struct store *st, struct failure *f)
+{
+	f->error = store_find_failed(st, f->saves, &f->record);
+	return (struct failure_facts){ !f->error, f->record.instance };
+}
+
+static void read_directory(struct store *st, struct health_facts *f)
+{
+	struct node_facts *node = &f->node;
+
+	facts_read_log(st, node, NULL);
+	if (node->instance < node->trim)
+		facts_read_repair(st, node);
+	else if (node->trim)
+		facts_read_position(st, node);
+	facts_read(st, node, FACTS_VITALS | FACTS_REQUEST | FACTS_ROOM | FACTS_COPIED);
+	/* A save or a load matters only to a request, or to the room of a running application. */
+	if (node->application.request.exists || node->application.attached)
+		facts_read(st, node, FACTS_WORK);
+	f->later_format = store_is_later(st);
+}
+
+static void ask_members(struct health *h)
+{
+	struct health_facts *f = &h->facts;
+	const struct rebuild_view v = node_view(&f->node);
+
+	if (health_needs_copies(f))
+		f->members = plan_count(&h->st, &v.log, h->closed);
+	if (health_needs_remedy(f))
+		f->remedy = state_find_remedy(&h->st, &v, h->closed);
+	f->keeper = snapshot_kept_elsewhere(&h->st);
 }
 
 void check_state(struct health *h)
 {
-	struct store *st = &h->st;
-	struct rebuild_view v;
-	uint32_t keeper;
+	struct failure application = { .saves = true }, reader = { .saves = false };
 	size_t i;
 
 	for (i = 0; i < h->count; i++)
 		if (h->finding[i].kind == IS_TRIM_LATE)
 			explain_late_trim(h, &h->finding[i]);
-	h->has_rebuild = report_read_phase(h->name, &h->rebuild) && helper_probe(st) > 0;
-	plan_view(st, &v, NULL);
-	if (v.log.instance < v.log.trim)
-		plan_view_application(st, &v);
-	if (!check_copies(h, &v) && !check_loss(h, &v) && !st->group.needs_snapshot &&
-	    snapshot_is_missing(h->ctl, h->name))
-		found_fault(h, IS_NO_SESSIONS, 0,
-			    "no snapshot has the state of the trimmed entries: save one on any node");
-	keeper = snapshot_kept_elsewhere(st);
-	if (keeper)
-		found_warning(h, IS_BEGAN_LATE, 0,
-			      "only other hosts have the entries up to instance %" PRIu64
-			      ", such as node %u: back up there, and keep its disk", st->group.trim,
-			      keeper);
-	if (!trim_is_passed(&v.log)) {
-		check_demand(h);
-		check_running(h, &v.log);
-	}
-	check_saving(h);
-	check_rebuild(h);
-	check_failed(h, true);
-	check_failed(h, false);
-	if (store_is_later(st))
-		found_fault(h, IS_LATER_FORMAT, 0,
-			    "the snapshot has a later format: install a later release");
-	check_room(h);
+	read_directory(&h->st, &h->facts);
+	h->facts.failed = read_failure(&h->st, &application);
+	h->facts.reader_failed = read_failure(&h->st, &reader);
+	read_rebuild(h);
+	ask_members(h);
+
+	h->verdict = health_judge(&h->facts);
+
+	tell_copies(h);
+	tell_loss(h);
+	tell_saves(h);
+	tell_rebuild(h);
+	tell_failure(h, &application);
+	tell_failure(h, &reader);
+	found_symptom(h, SYMPTOM_LATER_FORMAT, IS_LATER_FORMAT, 0,
+		      "the snapshot has a later format: install a later release");
+	tell_room(h);
 }

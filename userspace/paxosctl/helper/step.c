@@ -24,13 +24,9 @@ uint64_t helper_members(struct helper *h, struct rebuild_view *v)
 
 	survey_begin(&sv, &h->st);
 	v->voters = sv.voters;
-	v->up = sv.up;
-	v->start = UINT64_MAX;
 	for_each_index(i, sv.up) {
 		lowest = MIN(lowest, sv.member[i].prefix);
-		v->highest = MAX(v->highest, sv.member[i].prefix);
-		if (sv.member[i].prefix > h->st.group.prefix)
-			v->start = MIN(v->start, sv.member[i].trim);
+		node_view_member(v, i + 1, sv.member[i].trim, sv.member[i].prefix);
 	}
 	return lowest;
 }
@@ -42,19 +38,20 @@ static void step_look(struct helper *h, const struct rebuild_event *e, struct re
 	const uint64_t bytes = e->bytes ? : h->machine.need.bytes;
 	struct stat partial = { .st_blocks = 0 };
 	struct store *st = &h->st;
+	struct node_facts f;
 	char path[PATH_MAX];
 	int lock;
 
-	if (plan_view(st, v, s) && v->log.file == FILE_UNREADABLE)
+	if (facts_read_log(st, &f, s) && f.file == FILE_UNREADABLE)
 		helper_complain(h, TROUBLE_FETCH, "read the snapshot");
+	f.copied = h->copied;
+	*v = node_view(&f);
 	if (rebuild_is_calm(&h->machine, v))
 		return;
-	plan_view_application(st, v);
+	facts_read_repair(st, &f);
+	*v = node_view(&f);
 	helper_members(h, v);
 	v->leader = leader_of(h->ctl, st->name);
-	v->saves_here = s->durable || (s->has_state && s->instance != h->copied);
-	v->works = store_is_saving(st);
-	v->progress_at = store_progress_time(st) / 1000;
 	lock = store_lock(st, "lock", LOCK_SH | LOCK_NB);
 	v->locked = lock == -EWOULDBLOCK;
 	if (lock >= 0)

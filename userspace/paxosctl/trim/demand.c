@@ -8,7 +8,6 @@
 #include "util/report.h"
 
 #define DEMAND_LOOK	20	/* ms */
-#define DEMAND_PATIENCE	10000	/* ms in all that the service may spend without saving */
 
 /* Is @s the file "durable"? @name is set to the service's escaped name, or else its topic. */
 bool demand_service(struct snapshot *s, char name[PAXOSNL_NAME_MAX + 1])
@@ -43,6 +42,7 @@ bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1])
 int demand_state(struct store *st, uint64_t least, const char *service)
 {
 	uint64_t idle = 0, began;
+	struct node_facts f;
 	bool saving;
 
 	for (;;) {
@@ -54,7 +54,9 @@ int demand_state(struct store *st, uint64_t least, const char *service)
 			return EXIT_DONE;
 		if (stop_asked())
 			return fail("interrupted");
-		if (idle >= DEMAND_PATIENCE || store_save_hangs(st))
+		f = facts_begin(st, FACTS_SAVE);
+		if (idle >= APPLICATION_DEMAND_FAILS ||
+		    application_judge(&f.application).save_hangs)
 			break;
 		if (!saving)
 			store_ask_save(st);
@@ -83,7 +85,7 @@ bool demand_fetch(struct store *st)
 			return asked;
 		active = v.kept && v.needed ? now_ms() : active;
 		/* A rebuild that was overtaken would be so again. */
-		if (now_ms() - active >= DEMAND_PATIENCE ||
+		if (now_ms() - active >= APPLICATION_DEMAND_FAILS ||
 		    (report_read_rebuilt(st->name, &last) && last.log_size && last.time > began))
 			break;
 		store_ask_save(st);

@@ -68,20 +68,18 @@ static bool holdings_is_intact(struct store *st, struct snapshot *s, bool reads)
 }
 
 /* Get the instance of the node's copy. Verify its snapshot if that has at most @bytes. */
-static uint64_t holdings_copy(struct store *st, const struct trim_view *v, uint64_t bytes)
+static uint64_t holdings_copy(struct store *st, struct node_facts *f, uint64_t bytes)
 {
 	struct snapshot s;
 	uint64_t copy;
 
-	/* The members have trimmed entries that would have to follow this node's state. */
-	if (st->group.needs_snapshot)
-		return 0;
-	store_find_durable(st, &s);
-	copy = trim_copy(v, s.instance, 0);
-	snapshot_close(&s);
-	if (!copy && !store_is_below(st, v->trim) && !store_find(st, &s) && s.has_state &&
-	    holdings_is_intact(st, &s, s.body <= bytes))
-		copy = trim_copy(v, 0, s.instance);
+	facts_read_position(st, f);
+	copy = node_copy(f, 0);
+	/* Read no snapshot that would not count. */
+	if (copy || !node_copy(f, store_peek(st)))
+		return copy;
+	if (!store_find(st, &s) && s.has_state && holdings_is_intact(st, &s, s.body <= bytes))
+		copy = node_copy(f, s.instance);
 	snapshot_close(&s);
 	return copy;
 }
@@ -89,21 +87,19 @@ static uint64_t holdings_copy(struct store *st, const struct trim_view *v, uint6
 /* After an answer to HOLDINGS_COPY: let a large snapshot count in the next ones. */
 void holdings_verify(struct store *st)
 {
-	struct trim_view v;
+	struct node_facts f;
 
-	if (!store_is_below(st, st->group.trim) && !store_view(st, &v, NULL))
-		holdings_copy(st, &v, UINT64_MAX);
+	if (!store_is_below(st, st->group.trim) && !facts_read_log(st, &f, NULL))
+		holdings_copy(st, &f, UINT64_MAX);
 }
 
-static void holdings_add_copy(struct store *st, const struct trim_view *v, uint64_t how,
+static void holdings_add_copy(struct store *st, struct node_facts *f, uint64_t how,
 			      struct holdings *h)
 {
 	const uint64_t bytes = checks == own_checks ? UINT64_MAX : CHECK_AT_ONCE;
 
 	h->extended = true;
-	h->copy_instance = holdings_copy(st, v, how == HOLDINGS_UNREAD ? 0 : bytes);
-	h->live = v->running;
-	h->passed = trim_is_passed(v);
+	h->copy_instance = holdings_copy(st, f, how == HOLDINGS_UNREAD ? 0 : bytes);
 	memcpy(h->identity, st->group.identity, sizeof(h->identity));
 	memcpy(h->incarnation, st->group.incarnation, sizeof(h->incarnation));
 }
@@ -136,35 +132,38 @@ static void holdings_prove(struct store *st, struct holdings *h)
  */
 int holdings_read(struct store *st, uint64_t how, struct holdings *h)
 {
-	struct trim_view v;
+	struct node_facts f;
 	struct snapshot s;
-	int rc = store_view(st, &v, &s), damage = 0;
+	int rc = facts_read_log(st, &f, &s), damage = 0;
 
 	if (!rc && how <= HOLDINGS_PROVEN && s.has_state)
 		damage = snapshot_copy(&s, -1);
 	if (damage && store_unreadable(st, &s, damage) != -EBADMSG)
 		rc = damage;
 	rc = rc ? : store_update(st);
-	*h = (struct holdings){
-		.trim = st->group.trim, .prefix = st->group.prefix,
-		.state = trim_has_state(&v) && !damage ? s.instance : 0,
-		.application = trim_has_application(&v) || trim_lacks_state(&v),
-		.skipped = store_skipped(st), .fetched = store_is_copy(st),
-	};
-	h->durable = demand_service(&s, h->service);
-	/* A helper of 0.3 would trim by a position that this node can no longer save. */
-	if (h->durable && trim_is_passed(&v)) {
+	f.needs_snapshot = st->group.needs_snapshot;
+	facts_read(st, &f, FACTS_SAVE | FACTS_REQUEST | FACTS_WORK | FACTS_COPIED);
+	if (f.application.request.exists)
+		facts_read(st, &f, FACTS_ROOM);
+	if (f.application.works)
+		store_note_busy(st);
+	*h = node_holdings(&f);
+	/* The log may have moved on during the verification. */
+	h->trim = st->group.trim;
+	h->prefix = st->group.prefix;
+	h->skipped = store_skipped(st);
+	if (damage) {
 		h->state = 0;
-		h->durable = false;
+		h->fetched = store_is_copy(st);
 	}
-	h->busy = store_is_busy(st);
-	h->saves = store_save_advances(st);
-	h->down = h->durable && (store_save_is_overdue(st) || store_save_hangs(st));
+	demand_service(&s, h->service);
 	snapshot_close(&s);
 	if (!rc && how == HOLDINGS_PROVEN && h->durable)
 		holdings_prove(st, h);
 	if (!rc && how > HOLDINGS_QUICK)
-		holdings_add_copy(st, &v, how, h);
+		holdings_add_copy(st, &f, how, h);
+	h->live &= h->extended;
+	h->passed &= h->extended;
 	if (h->passed && how == HOLDINGS_FETCH)
 		store_ask_save(st);
 	return rc;

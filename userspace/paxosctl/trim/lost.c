@@ -13,8 +13,6 @@ struct remedy state_find_remedy(struct store *st, const struct rebuild_view *v, 
 	struct survey sv;
 	uint32_t i;
 
-	if (!trim_has_state(&v->log) && !missing)
-		return (struct remedy){ STATE_FINE };
 	survey_begin(&sv, st);
 	for_each_index(i, sv.up) {
 		/* A healthy node needs only the first answer. */
@@ -45,18 +43,6 @@ bool state_lacks_source(struct store *st, uint64_t closed)
 		if (sv.reply[i].error || (sv.reply[i].has.state && !sv.reply[i].has.fetched))
 			return false;
 	return true;
-}
-
-/* Is it certain that a node with a trim policy lacks a snapshot for its trimmed instances? */
-bool snapshot_is_missing(struct ctl *ctl, const char *name)
-{
-	struct trim_view v;
-	struct store st;
-
-	if (store_init(&st, ctl->nl, name) || st.group.trim_policy <= PAXOS_TRIM_MANUAL)
-		return false;
-	store_view(&st, &v, NULL);
-	return v.file != FILE_UNREADABLE && (trim_lacks_state(&v) ? 0 : trim_covered(&v)) < v.trim;
 }
 
 static int ahead_cb(const struct paxosnl_member *member, void *prefix)

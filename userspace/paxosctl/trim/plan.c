@@ -12,14 +12,9 @@
 #define TOO_FEW		", and too few voters have a later copy: %u, where %u are needed"
 #define NO_SECOND	"no second host has a state beyond instance %" PRIu64
 
-/* This node's snapshot is not verified here, because no trim past a state depends on that copy. */
 static struct trim_members plan_members(const struct survey *sv, const struct trim_view *v)
 {
-	const uint64_t position = v->file == FILE_POSITION ? v->instance : 0;
-
-	return survey_members(sv, trim_copy(v, position, v->file == FILE_STATE ? v->instance :
-										  v->saved),
-			      v->running);
+	return survey_members(sv, trim_own_copy(v), v->running);
 }
 
 /* Ask all members for their copies, except those in @closed. */
@@ -31,28 +26,6 @@ struct trim_members plan_count(struct store *st, const struct trim_view *v, uint
 	sv.how = HOLDINGS_COPY;
 	survey_ask(&sv, sv.up & ~closed, false);
 	return plan_members(&sv, v);
-}
-
-/* Like store_view(), for the first fields of @v. The others are zeroed. */
-int plan_view(struct store *st, struct rebuild_view *v, struct snapshot *s)
-{
-	*v = (struct rebuild_view){
-		.log_size = st->group.log_size, st->group.needs_snapshot, .node = st->group.node,
-	};
-	return store_view(st, &v->log, s);
-}
-
-/* Add what rebuild_needs_state() and remedy_choose() read. */
-void plan_view_application(struct store *st, struct rebuild_view *v)
-{
-	struct snapshot s;
-
-	store_find_durable(st, &s);
-	v->position = s.instance;
-	snapshot_close(&s);
-	v->has_position = store_has_position(st);
-	v->has_sessions = store_has_sessions(st, st->group.trim);
-	v->wanted = store_state_is_wanted(st);
 }
 
 /* Like trim_plan(), but ask the members, except those in @closed. The action is never TRIM_ASK. */

@@ -100,15 +100,7 @@ struct trim_members survey_members(const struct survey *sv, uint64_t own, bool l
 		m.pending = survey_pending(sv->st, &g);
 	}
 	m.copy[self] = own;
-	for_each_index(i, m.answered) {
-		const struct holdings *h = &sv->reply[i].has;
-
-		m.state[i] = holdings_state(h);
-		m.running |= (uint64_t)(h->state && !h->fetched) << i;
-		if (m.usable >> i & 1 && survey_trusts(sv, i)) {
-			m.copy[i] = h->copy_instance;
-			m.live |= (uint64_t)h->live << i;
-		}
-	}
+	for_each_index(i, m.answered)
+		holdings_count(&m, i, &sv->reply[i].has, survey_trusts(sv, i));
 	return m;
 }

@@ -35,8 +35,6 @@ struct trim_members survey_members(const struct survey *sv, uint64_t own, bool l
 struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 			   const struct trim_wish *wish, uint64_t closed);
 struct trim_members plan_count(struct store *st, const struct trim_view *v, uint64_t closed);
-int plan_view(struct store *st, struct rebuild_view *v, struct snapshot *s);
-void plan_view_application(struct store *st, struct rebuild_view *v);
 const char *plan_explain(struct store *st, const struct trim_view *v, struct snapshot *s,
 			 const struct trim_plan *plan);
 int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *plan);
@@ -105,7 +103,6 @@ struct remedy state_find_remedy(struct store *st, const struct rebuild_view *v, 
 /* Does the node depend on snapshots that only the members in @closed can give? */
 bool state_lacks_source(struct store *st, uint64_t closed);
 
-bool snapshot_is_missing(struct ctl *ctl, const char *name);
 int snapshot_catch_up(struct ctl *ctl, const char *name);
 
 #endif /* PAXOSCTL_TRIM_H */
