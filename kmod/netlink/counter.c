@@ -28,23 +28,24 @@ static int emit_counter(void *ctx, const char *name, u64 value)
 	return 0;
 }
 
-/* The counters of fast rounds are part of the core, so read them under the group's lock. */
-static int put_fast_counters(struct sk_buff *skb, struct paxos_group *group)
+/* These counters are part of the core, so read them under the group's lock. */
+static int put_core_counters(struct sk_buff *skb, struct paxos_group *group)
 {
 	static const char * const names[PAXOS_FAST_COUNTER_COUNT] = {
 #define X(name, text, doc) [PAXOS_FAST_##name] = (text),
 		PAXOS_FAST_COUNTERS(X)
 #undef X
 	};
-	u64 counter[PAXOS_FAST_COUNTER_COUNT];
+	u64 counter[PAXOS_FAST_COUNTER_COUNT], repairs;
 	int i, error = 0;
 
 	spin_lock_bh(&group->lock);
 	memcpy(counter, group->core.fast.counter, sizeof(counter));
+	repairs = group->core.repairs;
 	spin_unlock_bh(&group->lock);
 	for (i = 0; i < PAXOS_FAST_COUNTER_COUNT && !error; i++)
 		error = emit_counter(skb, names[i], counter[i]);
-	return error;
+	return error ? : emit_counter(skb, "repairs", repairs);
 }
 
 static int put_histogram(struct sk_buff *skb, struct paxos_group *group, const char *name,
@@ -72,7 +73,7 @@ static int put_counters(struct sk_buff *skb, struct paxos_group *group)
 {
 	return paxos_nlmsg_put_group(skb, group) ? :
 	       paxos_stats_read(group->stats, emit_counter, skb) ? :
-	       put_fast_counters(skb, group) ? :
+	       put_core_counters(skb, group) ? :
 	       put_histogram(skb, group, "commit", &group->core.commit_time) ? :
 	       put_histogram(skb, group, "journal-write", &group->write_time);
 }

@@ -475,6 +475,7 @@ static void expect_repair(struct cluster *c, u8 id, u64 lost)
 	c->losing = 0;
 	pass(c, SOON);
 	KUNIT_EXPECT_TRUE(c->test, b->done);
+	KUNIT_EXPECT_GT(c->test, cluster_core(c, id)->repairs, 0);
 }
 
 static void lost_question_is_repeated_early(struct kunit *test)

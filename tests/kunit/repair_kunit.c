@@ -122,6 +122,8 @@ static void only_lost_submissions_are_repeated(struct kunit *test)
 	for (i = 0; i < ARRAY_SIZE(value); i++)
 		KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 2, 2 + i, value[i]));
 	KUNIT_EXPECT_EQ(test, watched.count, ARRAY_SIZE(value) + 2);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->repairs, 2);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->repairs, 0);
 	KUNIT_EXPECT_LT(test, cluster_core(c, 2)->peer[0].flow.threshold, PAXOS_FLOW_MAX);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->intake[1].memory, 0);
 }
@@ -360,6 +362,7 @@ static void lone_datagram_is_repeated_at_the_next_tick(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, prefix_of(c, 1), 1);
 		cluster_pass(c, 1);
 		KUNIT_EXPECT_EQ(test, prefix_of(c, 1), 2);
+		KUNIT_EXPECT_GT(test, cluster_core(c, i ? 1 : 2)->repairs, 0);
 	}
 }
 
@@ -388,6 +391,7 @@ static void lost_learn_is_repeated_early(struct kunit *test)
 	watch(c, 1, PAXOS_WIRE_LEARN, 1);
 	cluster_pass(c, 3);
 	KUNIT_EXPECT_GT(test, watched.count, 1);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->repairs, watched.count);
 	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 2);
 }
 

@@ -290,10 +290,11 @@ void paxos_fragment_fetch(struct paxos_core *core, struct paxos_slot *slot, u64 
 {
 	struct paxos_reassembly *reassembly = &slot->reassembly;
 
-	if (reassembly->value && reassembly->missing)
-		paxos_fragment_request(ob, to & ~paxos_core_self(core), slot->instance,
-				       reassembly->ballot, &reassembly->value->id,
-				       paxos_fragment_wanted(reassembly));
+	if (!reassembly->value || !reassembly->missing)
+		return;
+	paxos_fragment_request(ob, to & ~paxos_core_self(core), slot->instance, reassembly->ballot,
+			       &reassembly->value->id, paxos_fragment_wanted(reassembly));
+	core->repairs++;
 }
 
 /* Fetch a damaged value from all members except @from, which has sent the damaged bytes. */

@@ -142,6 +142,9 @@ static struct paxos_out *send_pull(struct paxos_core *core, u64 from, u64 upto,
 	out->msg.learn.stream = p->stream;
 	out->msg.learn.lost = p->lost;
 	out->msg.learn.votes = core->catchup.votes;
+	/* A voter gets each value unasked, unless it is lost. */
+	if (p->lost || core->state == PAXOS_STATE_VOTING)
+		core->repairs++;
 	p->lost = false;
 	return out;
 }

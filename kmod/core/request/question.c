@@ -337,6 +337,7 @@ static void repeat_question(struct paxos_core *core, struct paxos_outbox *ob)
 	const bool repeated = all->retry.us > min(oldest->timeout, PAXOS_RETRY_MAX_US - 1);
 
 	paxos_retry_back_off(core, &all->retry);
+	core->repairs++;
 	/* The leader has answered, and too few voters have, twice. It may reach more of them. */
 	all->polls_fail |= has_point(core, oldest) && repeated;
 	if (has_point(core, oldest) && !core->grant.ballot)
