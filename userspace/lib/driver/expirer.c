@@ -16,8 +16,8 @@
 #define DRIFT		10
 
 /* Pauses in microseconds. A longer pause is safe, because it only delays an expiry. */
-#define LOOK_BUSY	50000
-#define LOOK_IDLE	250000
+#define WAIT_BUSY	50000
+#define WAIT_IDLE	250000
 #define EXPIRE_AGAIN	1000000
 
 #define EXPIRE_TIMEOUT	5000	/* ms */
@@ -106,7 +106,7 @@ void expirer_step(struct expirer *e)
 		watch_keep(e->writer.nl, e->writer.group);
 	else
 		watch_close(e->writer.nl);
-	e->wake = rc > 0 ? 0 : nl_now() + (busy || e->writer.count ? LOOK_BUSY : LOOK_IDLE);
+	e->wake = rc > 0 ? 0 : nl_now() + (busy || e->writer.count ? WAIT_BUSY : WAIT_IDLE);
 }
 
 /* Takes a step for a caller that is no candidate. Returns the time until the next one, in ms. */
