@@ -7,6 +7,6 @@ lib := $(top)/userspace/lib
 CFLAGS := -Wall -Wextra -Wno-missing-field-initializers -Werror
 
 $(top)/build/repairs: $(wildcard *.[ch] $(lib)/logic/*.h) \
-		$(patsubst %,$(lib)/logic/%.c,rebuild remedy room tally trim)
+		$(patsubst %,$(lib)/logic/%.c,need pause rebuild remedy room tally trim)
 	mkdir -p $(@D)
 	$(CC) -std=gnu11 -g -O2 -flto=1 $(CFLAGS) -I$(lib) -I$(top)/uapi -o $@ $(filter %.c,$^)

@@ -91,7 +91,23 @@ enum rebuild_action {
 	DO_SAVE			= 1 << 14,	/* ask the node's application for a snapshot */
 };
 
-/* The attempt to get a snapshot from one member. */
+/* Lasts until the node has got a snapshot, has made a futile attempt, or needs none any more. */
+struct rebuild_need {
+	uint64_t since;
+	uint64_t gap_since;	/* since when no file replaces the trimmed entries */
+	uint64_t search_at;	/* PHASE_WAITING lasts at least until then */
+	uint64_t bytes;		/* of the last snapshot that was offered */
+	uint64_t unsaving;	/* members whose save was awaited in vain */
+	uint64_t hung_wait;	/* the wait after the last transfer that hung */
+};
+
+/* One pass over the members. It begins and ends in PHASE_WAITING. */
+struct rebuild_search {
+	uint64_t tried;
+	uint64_t stateless;	/* the members that have no state of any use */
+};
+
+/* The attempt to get a snapshot from one member. It is kept until the next one begins. */
 struct rebuild_attempt {
 	uint32_t source;
 	uint64_t least;		/* the lowest instance that will do */
@@ -99,21 +115,60 @@ struct rebuild_attempt {
 	bool inquires;		/* the child also asks for the source's holdings */
 	bool repeated;		/* the source has answered before */
 	bool awaited;		/* an application may be about to load the state */
-	bool loads;		/* it has begun to */
 	bool late;		/* the log has no room for entries below the state */
 	uint64_t log_size;	/* at the first request */
 	uint64_t asked_at;
 	uint64_t busy_at;	/* when the source last saved or loaded */
 	uint64_t advanced_at;	/* when its save last got further */
 	/* The fields below are only for a state that is saved on demand. */
-	uint64_t began;
-	uint64_t first;		/* &rebuild.highest at that time */
+	uint64_t began_at;	/* when this node first heard of the save */
+	uint64_t began_prefix;	/* &rebuild.highest at that time */
 	uint64_t instance;	/* of the state, 0 = not known yet */
-	uint64_t lasted;	/* the entries after it when a trim overtook it, 0 = none has */
-	uint64_t sent_at;
-	uint64_t stalled;	/* the longest time for which the transfer has stood still */
-	uint64_t fetched_at;
-	uint64_t goal;		/* &rebuild.highest at the end of the transfer, then of the load */
+	uint64_t overtaken_after; /* the entries after it when a trim overtook it, 0 = none has */
+	uint64_t sent_at;	/* when the transfer began */
+	uint64_t apply_to;	/* &rebuild.highest when the rebuild succeeded, else 0 */
+};
+
+struct rebuild_asking {
+	uint64_t progress_at;	/* when the child last showed that it runs */
+};
+
+struct rebuild_saving {
+	uint64_t ask_at;	/* time of the next request to the source */
+};
+
+struct rebuild_transfer {
+	uint64_t progress_at;	/* when the child last got further */
+	uint64_t standstill;	/* the longest time for which it has not */
+};
+
+/* PHASE_LOADING passes this on to PHASE_CATCHING_UP, because the log catches up in both. */
+struct rebuild_fetched {
+	uint64_t at;		/* when the transfer ended */
+	uint64_t goal;		/* &rebuild.highest at that time */
+	uint64_t prefix;	/* the decided prefix at the last step */
+	uint64_t progress_at;	/* when the load or the log last got further */
+	uint64_t install_at;	/* earliest time of the next installation */
+	bool load_began;
+};
+
+/* It outlasts PHASE_PAUSED, so that the next pause is longer. */
+struct rebuild_pause {
+	uint64_t length;	/* 0 = the last attempt was not futile */
+	uint64_t until;
+	uint64_t sampled_at;	/* the rate of the writes is measured from here */
+	uint64_t sampled_prefix; /* &rebuild.highest at that time */
+	bool ends_with_work;	/* the application hung in a save or a load when the pause began */
+};
+
+/* What the plans of the last trims have shown. */
+struct rebuild_trims {
+	uint64_t helped;	/* see &trim_plan.helped */
+	uint64_t waits_since;	/* since when the trim has waited for the members */
+	uint64_t alone_since;	/* and for a second host's state */
+	uint64_t plan_at;	/* earliest time of the next plan that asks the members */
+	bool was_filling;
+	bool may_pass;		/* enough copies stand in for the application */
 };
 
 /* The last rebuild. Other releases read this structure from a file. */
@@ -134,47 +189,40 @@ struct rebuild_status {
 /* Zeroed at first. A time of 0 means never. */
 struct rebuild {
 	struct rebuild_status status;
-	uint64_t progress_at;	/* the phase's deadline counts from here */
-	uint64_t progress;	/* &rebuild_view.child_steps or the decided prefix at that time */
-	uint64_t retry_at;	/* earliest time of the next request or installation */
+	union {			/* only the member for the present phase is valid */
+		struct rebuild_asking asking;
+		struct rebuild_saving saving;
+		struct rebuild_transfer transfer;
+		struct rebuild_fetched fetched;
+	};
+	struct rebuild_need need;
+	struct rebuild_search search;
+	struct rebuild_attempt attempt;
+	struct rebuild_pause pause;
+	struct rebuild_trims trims;
+	struct rebuilt result;
 	uint64_t wake_at;	/* the next step is due, UINT64_MAX = only for a crowded log */
 	uint64_t keep;		/* 0 = no entries are kept */
 	uint64_t highest;	/* highest decided prefix, here or at a member */
-	uint64_t rose_at;
-	uint64_t counted_at;
+	uint64_t rose_at;	/* when that last rose */
+	uint64_t counted_at;	/* when the copies were last counted */
 	uint64_t enough_at;	/* when there last were enough copies */
-	uint64_t works_since;
+	uint64_t works_since;	/* since when the application has been saving or loading */
+	uint64_t child_steps;	/* &rebuild_view.child_steps at the last step */
 	uint64_t fetching;	/* instance of the last transfer, 0 = the node has caught up */
 	bool hurries;		/* transfers make no pauses until then */
 	bool rests;		/* the node may stay without a state */
 	bool resigned;		/* it has given up the lead, and its application is not back yet */
-	struct {
-		uint64_t since;
-		uint64_t gap_since;	/* since when no file replaces the trimmed entries */
-		uint64_t bytes;		/* of the last snapshot that was offered */
-		uint64_t tried;		/* members that were asked since PHASE_WAITING */
-		uint64_t stateless;	/* those of them that have no state of any use */
-		uint64_t unsaving;	/* members whose save was awaited in vain */
-		uint64_t hung_wait;	/* the wait after the last transfer that hung */
-	} need;
-	struct rebuild_attempt attempt;
-	struct rebuilt result;
-	struct {
-		uint64_t length;	/* 0 = the last attempt was not futile */
-		uint64_t until;
-		uint64_t sampled_at;
-		uint64_t sample;	/* @highest at that time */
-		bool hangs;		/* the pause also ends with the load that hangs */
-	} pause;
-	struct {
-		uint64_t helped;	/* see &trim_plan.helped */
-		uint64_t waits_since;	/* since when the trim has waited for the members */
-		uint64_t alone_since;	/* and for a second host's state */
-		uint64_t survey_at;	/* earliest time of the next question to them */
-		bool was_filling;
-		bool may_pass;		/* enough copies stand in for the application */
-	} trims;
 };
+
+/* Keep in *@since the time since which a condition has held, 0 = it does not hold. */
+static inline void rebuild_track(uint64_t *since, bool holds, uint64_t now)
+{
+	if (!holds)
+		*since = 0;
+	else if (!*since)
+		*since = now;
+}
 
 unsigned int rebuild_step(struct rebuild *r, const struct rebuild_view *v,
 			  const struct rebuild_event *e, uint64_t now);
