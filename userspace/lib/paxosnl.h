@@ -668,13 +668,16 @@ enum paxosnl_health {
  * @remedy: what the operator should do, or NULL
  *
  * The report replaces the handle's previous one, and lasts until the handle is closed or its
- * process ends. Repeating a report costs little. Up to 16 handles of a node can report. The
- * function does not wait for the service, and a callback may call it. A running handle passes the
- * report on again after a restart of the service or the group. A service before 0.4 ignores it.
+ * process ends, even if a child of fork() lives on. Repeating a report costs little. Up to 16
+ * handles of a node can report. Only a handle's first report waits for the service, for at most a
+ * second. A callback may call the function; it does not wait, and gets only an error that is known
+ * already. A running handle passes the report on again after a restart of the service or the
+ * group, so their absence is no error. A service before 0.4 ignores the report.
  *
  * Return: PAXOSNL_OK; PAXOSNL_REFUSED with EPERM if the handle may only read; or PAXOSNL_FAILED,
  * with EINVAL for an empty or too long text, with EOPNOTSUPP if the handle was made from a channel,
- * or with the error of the node's directory. After the last, the handle keeps trying.
+ * with EUSERS if too many handles report, or with the error of the node's directory. After the last
+ * two, the handle keeps trying, and each call fails until the report is taken.
  */
 enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_health health,
 				       const char *text, const char *remedy);
@@ -688,6 +691,9 @@ enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_hea
  * this about once a second, unless a thread of the application waits for its disk. A long callback,
  * such as "load", calls it whenever it has got further. A call costs little, and does not wait for
  * the service. A service before 0.5 ignores it.
+ *
+ * Each handle is watched by itself, and counts among the 16 that can report. paxosnl_log_report()
+ * tells whether the handle has got such a place.
  *
  * Return: PAXOSNL_OK or PAXOSNL_FAILED.
  */

@@ -816,6 +816,57 @@ def test_report_without_privileges_shows_in_health():
         reports_are_shown(group)
 
 
+def is_taken(log: paxos.Log, text: str) -> bool:
+    try:
+        log.report(paxos.Health.FAULT, text)
+    except paxos.Failed as error:
+        assert error.errno == errno.EUSERS, error
+        return False
+    return True
+
+
+def is_shown(text: str) -> bool:
+    return any(fault.endswith(': ' + text) for _, fault, _ in health()[1])
+
+
+def test_sixteen_handles_report_and_a_further_one_is_told():
+    for unprivileged in False, True:
+        with Sandbox(nodes=1, unprivileged=unprivileged) as group, group.at(1):
+            logs = [group.log(1, Sum()) for _ in range(17)]
+            for log in logs[:15]:
+                log.execute(b'1')
+                log.report(paxos.Health.GOOD)
+            assert is_taken(logs[15], 'sixteenth')
+            wait_for(lambda: is_shown('sixteenth'))
+            wait_for(lambda: not is_taken(logs[16], 'further'))
+            assert not is_taken(logs[16], 'further')
+            logs[15].close()
+            wait_for(lambda: is_taken(logs[16], 'further') and is_shown('further'))
+
+
+FORKS = """
+import os, sys, paxos
+log = paxos.Log('demo')
+log.report(paxos.Health.FAULT, 'forked')
+sys.stdin.readline()
+if os.fork():
+    eval(sys.argv[1])
+sys.stdin.read()
+os._exit(0)
+"""
+
+
+def test_report_ends_although_a_forked_child_lives():
+    for unprivileged in False, True:
+        with Sandbox(nodes=1, unprivileged=unprivileged) as group, group.at(1):
+            for end in 'log.close()', 'os._exit(0)':
+                with subprocess.Popen([sys.executable, '-B', '-W', 'ignore', '-c', FORKS, end],
+                                      stdin=subprocess.PIPE, bufsize=0) as program:
+                    wait_for(lambda: is_shown('forked'))
+                    program.stdin.write(b'\n')
+                    wait_for(lambda: not is_shown('forked'))
+
+
 def test_size_of_the_state_shows_in_health():
     with Sandbox(nodes=1) as group, group.at(1), group.log(1, Sum()) as log:
         log.execute(b'1')

@@ -1005,6 +1005,46 @@ static void hung_application_is_no_copy_and_an_older_one_never_hangs(void)
 	store_end_saving(fd);
 }
 
+static void vitals_have_the_oldest_sign_of_life_and_the_largest_state(void)
+{
+	const struct vitals told[] = { { 9, 10, 1 }, { 0, 30, 2 }, { 7, 0, 0 }, { 8, 20, 3 } };
+	struct condition_slot slot[ARRAY_SIZE(told)];
+	struct store st;
+	size_t i;
+
+	begin_stopped(&st);
+	for (i = 0; i < ARRAY_SIZE(told); i++) {
+		const struct condition c = { .vitals = told[i] };
+
+		slot[i] = (struct condition_slot){ .fd = -1 };
+		check(!store_show_condition(&st, &slot[i], &c));
+	}
+	check(store_vitals(&st).alive_at == 7);
+	check(store_vitals(&st).size == 30 && store_vitals(&st).device == 2);
+	condition_release(&slot[1]);
+	condition_release(&slot[2]);
+	check(store_vitals(&st).alive_at == 8 && store_vitals(&st).size == 20);
+	condition_release(&slot[0]);
+	condition_release(&slot[3]);
+}
+
+static void child_replaces_the_report_of_its_parent_but_of_no_other_process(void)
+{
+	const struct condition old = { PAXOSNL_HEALTH_FAULT, .vitals = { 1 } };
+	struct condition_slot parent = { .fd = -1 }, child = { .fd = -1, .is_inherited = true };
+	struct condition all[CONDITIONS_MAX];
+	struct store st;
+
+	begin_stopped(&st);
+	check(!store_show_condition(&st, &parent, &old));
+	check(!store_show_condition(&st, &child, &(struct condition){ .vitals = { 5 } }));
+	check(store_find_conditions(&st, all) == 1 && all[0].level == PAXOSNL_HEALTH_GOOD);
+	check(store_vitals(&st).alive_at == 5);
+	check(!store_show_condition(&st, &parent, &old) && store_find_conditions(&st, all) == 2);
+	condition_release(&parent);
+	condition_release(&child);
+}
+
 static void only_a_save_or_a_load_tells_progress(void)
 {
 	struct condition_slot slot = { .fd = -1 };
@@ -1146,6 +1186,8 @@ int main(void)
 	run(passed_node_has_its_sessions_and_the_mark_but_no_state);
 	run(only_a_running_position_or_an_intact_snapshot_is_a_copy);
 	run(hung_application_is_no_copy_and_an_older_one_never_hangs);
+	run(vitals_have_the_oldest_sign_of_life_and_the_largest_state);
+	run(child_replaces_the_report_of_its_parent_but_of_no_other_process);
 	run(only_a_save_or_a_load_tells_progress);
 	run(retry_does_not_hide_a_failing_save);
 	run(save_of_unknown_size_leaves_the_reserve);

@@ -172,7 +172,7 @@ void errands_free(struct paxosnl_log *log);
 
 /* report.c */
 
-int report_step(struct paxosnl_log *log);
+void report_step(struct paxosnl_log *log);
 void report_loading(void *handle, bool advances);
 void report_free(struct paxosnl_log *log);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /* Keeps the condition that the application has reported in sight of "group health". */
 #include <errno.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -15,12 +16,56 @@
 #define REPORT_LOOK	500000		/* microseconds between two looks at the slot */
 #define REFUSED_PAUSE	10000000	/* until a service that has refused is asked again */
 #define ALIVE_PAUSE	1000000		/* between two signs of life that are passed on */
+#define VERDICT_WAIT	1000		/* ms for the service's reply to a handle's first report */
 
 struct report {
 	struct condition condition;
 	struct condition_slot slot;
 	bool watched;		/* the program calls paxosnl_log_alive() */
+	bool served;		/* the slot is a connection to the service */
+	bool is_new;		/* no reply of the service has come, and none was awaited */
+	struct failure refusal;	/* why the report was not taken; the status 0 = no such reason */
+
+	LIST_ENTRY(report) link;
 };
+
+static LIST_HEAD(, report) reports;
+static pthread_mutex_t reports_mutex = PTHREAD_MUTEX_INITIALIZER;
+
+static void reports_lock(void)
+{
+	pthread_mutex_lock(&reports_mutex);
+}
+
+static void reports_unlock(void)
+{
+	pthread_mutex_unlock(&reports_mutex);
+}
+
+/*
+ * Runs in a child of fork(), whose descriptors would keep the slots locked after the parent's end.
+ * A connection may stay open, because the service watches the process that has made it.
+ */
+static void reports_inherit(void)
+{
+	struct report *r;
+
+	for (r = LIST_FIRST(&reports); r; r = LIST_NEXT(r, link)) {
+		if (r->slot.fd < 0)
+			continue;
+		r->slot.is_inherited = true;
+		if (r->served)
+			continue;
+		close(r->slot.fd);
+		r->slot.fd = -1;
+	}
+	reports_unlock();
+}
+
+static void reports_watch_forks(void)
+{
+	pthread_atfork(reports_lock, reports_unlock, reports_inherit);
+}
 
 static void report_put_vitals(struct paxos_access_request *request, const struct vitals *v)
 {
@@ -31,6 +76,31 @@ static void report_put_vitals(struct paxos_access_request *request, const struct
 
 	_Static_assert(sizeof(out) == sizeof(request->identity), "they replace the identity");
 	memcpy(request->identity, &out, sizeof(out));
+}
+
+/* A group may start again, and a service before 0.4 ignores reports. Neither is a refusal. */
+static void report_take_reply(struct report *r, const struct paxos_access_reply *reply)
+{
+	const int error = (int)reply->error;
+
+	r->is_new = false;
+	if (!error || error == ENOENT || error == EOPNOTSUPP)
+		r->refusal.status = PAXOSNL_OK;
+	else
+		failure_set(&r->refusal, PAXOSNL_FAILED, error, "%.*s", (int)sizeof(reply->why),
+			    reply->why);
+}
+
+/* Only the first report waits, so a service that hangs delays the program at most once. */
+static void report_await_verdict(struct report *r)
+{
+	struct paxos_access_reply reply;
+
+	if (!r->served || !r->is_new || r->slot.fd < 0)
+		return;
+	r->is_new = false;
+	if (!access_receive(r->slot.fd, &reply, sizeof(reply), NULL, VERDICT_WAIT))
+		report_take_reply(r, &reply);
 }
 
 /* It waits for no reply, because the service may hang. Returns the time until the next call. */
@@ -46,14 +116,19 @@ static uint64_t report_send(struct paxosnl_log *log)
 	request.instance = c->level;
 	report_put_vitals(&request, &c->vitals);
 	memcpy(request.label, &c->says, sizeof(c->says));
+	/* This process has taken the handle over, so the report must end with this process. */
+	if (slot->is_inherited)
+		condition_release(slot);
+	slot->is_inherited = false;
 	while (slot->fd >= 0 && !reply.error) {
 		rc = access_receive(slot->fd, &reply, sizeof(reply), NULL, 0);
 		if (rc)
 			break;
+		report_take_reply(log->report, &reply);
 	}
 	if (rc != -ETIMEDOUT || (memcmp(c, &slot->shown, sizeof(*c)) &&
 				 access_send(slot->fd, &request, sizeof(request), -1, 0))) {
-		store_end_saving(slot->fd);
+		condition_release(slot);
 		slot->fd = reply.error == EOPNOTSUPP ? -1 :
 			   access_dial_best(log->nl->access, &request);
 	}
@@ -61,41 +136,64 @@ static uint64_t report_send(struct paxosnl_log *log)
 	return reply.error == EOPNOTSUPP ? REFUSED_PAUSE : REPORT_LOOK;
 }
 
-/* Returns an error that waiting does not cure. */
-int report_step(struct paxosnl_log *log)
+void report_step(struct paxosnl_log *log)
 {
 	struct report *r = log->report;
 	struct store st;
+	int rc;
 
-	if (nl_mode(log->nl)->served) {
+	if (r->served) {
 		log->report_at = nl_now() + report_send(log);
-		return 0;
+		return;
 	}
 	log->report_at = nl_now() + REPORT_LOOK;
+	r->refusal.status = PAXOSNL_OK;
 	/* The group may start again. */
 	if (store_init(&st, log->nl, log->group))
-		return 0;
-	return store_show_condition(&st, &r->slot, &r->condition);
+		return;
+	rc = store_show_condition(&st, &r->slot, &r->condition);
+	if (rc)
+		failure_of(&r->refusal, log->nl, rc);
 }
 
-/* After fork(), the other process may still use the slot, so do not unlock it. */
 void report_free(struct paxosnl_log *log)
 {
-	if (log->report && log->report->slot.fd >= 0)
-		close(log->report->slot.fd);
-	free(log->report);
+	struct report *r = log->report;
+
+	if (!r)
+		return;
+	/* The parent may still use an inherited connection. */
+	if (!r->slot.is_inherited)
+		condition_release(&r->slot);
+	else if (r->slot.fd >= 0)
+		close(r->slot.fd);
+	reports_lock();
+	LIST_REMOVE(r, link);
+	reports_unlock();
+	free(r);
 	log->report = NULL;
 }
 
 /* Until the program reports, the condition is good. Returns false without memory. */
 static bool report_open(struct paxosnl_log *log)
 {
+	static pthread_once_t once = PTHREAD_ONCE_INIT;
+	struct report *r;
+
 	if (log->report)
 		return true;
-	log->report = calloc(1, sizeof(*log->report));
-	if (log->report)
-		log->report->slot.fd = -1;
-	return log->report;
+	r = calloc(1, sizeof(*r));
+	if (!r)
+		return false;
+	r->slot.fd = -1;
+	r->served = nl_mode(log->nl)->served;
+	r->is_new = true;
+	pthread_once(&once, reports_watch_forks);
+	reports_lock();
+	LIST_INSERT_HEAD(&reports, r, link);
+	reports_unlock();
+	log->report = r;
+	return true;
 }
 
 static bool text_copy(char to[PAXOSNL_REPORT_MAX + 1], const char *text)
@@ -112,7 +210,6 @@ enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_hea
 {
 	const enum paxosnl_status status = log_may_submit(log);
 	struct condition c = { health };
-	int rc;
 
 	if (status)
 		return status;
@@ -128,18 +225,19 @@ enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_hea
 	if (log->report) {
 		c.vitals = log->report->condition.vitals;
 		if (!memcmp(&c, &log->report->condition, sizeof(c)))
-			return PAXOSNL_OK;
+			return log_return(log, &log->report->refusal);
 	}
 	if (!report_open(log))
 		return log_fail(log, ENOMEM, NULL);
 	log->report->condition = c;
 	/* A callback may run in the middle of a reply, which a request would cut. */
 	log->report_at = 0;
-	rc = log->busy ? 0 : report_step(log);
-	if (rc)
-		failure_of(&log->last, log->nl, rc);
+	if (!log->busy) {
+		report_step(log);
+		report_await_verdict(log->report);
+	}
 	log_arm(log);
-	return rc ? log_return(log, &log->last) : PAXOSNL_OK;
+	return log_return(log, &log->report->refusal);
 }
 
 /* No step runs during a load, so pass the time on here. This makes no request to the kernel. */
@@ -153,7 +251,7 @@ static void report_alive_at(struct paxosnl_log *log, uint64_t time)
 	r->condition.vitals.alive_at = time;
 	if (!log->busy)
 		log_arm(log);
-	else if (nl_mode(log->nl)->served)
+	else if (r->served)
 		report_send(log);
 	else if (st->group.node)
 		store_show_condition(st, &r->slot, &r->condition);

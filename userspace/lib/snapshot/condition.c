@@ -6,6 +6,9 @@
  *
  * The vitals follow the slots, and count if the last byte of their slot is 1. Release 0.4 ignores
  * that byte and writes 0 there, so its applications do not inherit the vitals of a predecessor.
+ *
+ * A child of fork() that goes on with its parent's handle takes a new slot. It cannot end the
+ * parent's locks, so it writes 2 into the last byte of the old slot, which then does not count.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -20,6 +23,30 @@
 #define CONDITIONS	"conditions"
 #define SLOT		((off64_t)sizeof(struct condition_text))
 #define VITALS_AT(i)	(CONDITIONS_MAX * SLOT + (i) * (off64_t)sizeof(struct vitals))
+
+/* The last byte of a slot. */
+enum slot_mark { SLOT_PLAIN, SLOT_HAS_VITALS, SLOT_ABANDONED };
+
+static off64_t slot_mark_at(unsigned int index)
+{
+	return (index + 1) * SLOT - 1;
+}
+
+static enum slot_mark slot_read_mark(int fd, unsigned int index)
+{
+	uint8_t mark;
+
+	return pread64(fd, &mark, 1, slot_mark_at(index)) == 1 ? mark : SLOT_PLAIN;
+}
+
+/* Another thread may fork at any time, and its child must not find a closed descriptor here. */
+void condition_release(struct condition_slot *slot)
+{
+	const int fd = slot->fd;
+
+	slot->fd = -1;
+	store_end_saving(fd);
+}
 
 static int lock_bytes(int fd, short type, off64_t start, off64_t length)
 {
@@ -41,16 +68,19 @@ static int slot_claim(struct store *st, struct condition_slot *slot)
 	fd = open(store_path(st, CONDITIONS, path), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	if (fd < 0)
 		return store_error(st, -errno, "open", CONDITIONS);
+	slot->fd = fd;
+	if (slot->is_inherited)
+		snapshot_write_at(fd, &(uint8_t){ SLOT_ABANDONED }, 1,
+				  (uint64_t)slot_mark_at(slot->index));
+	slot->is_inherited = false;
 	for (slot->index = 0; slot->index < CONDITIONS_MAX; slot->index++) {
 		rc = lock_bytes(fd, F_WRLCK, slot->index * SLOT, 1);
 		if (rc != -EAGAIN)
 			break;
 	}
-	if (!rc) {
-		slot->fd = fd;
+	if (!rc)
 		return 0;
-	}
-	close(fd);
+	condition_release(slot);
 	if (rc == -EAGAIN)
 		return nl_errorf(st->nl, -EUSERS, "%d applications of this node report already",
 				 CONDITIONS_MAX);
@@ -69,7 +99,7 @@ static int slot_write(const struct condition_slot *slot, const struct condition 
 						     (uint64_t)VITALS_AT(slot->index));
 	struct condition_text says = c->says;
 
-	says.remedy[PAXOSNL_REPORT_MAX] = told && !rc;
+	says.remedy[PAXOSNL_REPORT_MAX] = told && !rc ? SLOT_HAS_VITALS : SLOT_PLAIN;
 	return snapshot_write_at(slot->fd, &says, sizeof(says), slot->index * sizeof(says)) ? : rc;
 }
 
@@ -91,8 +121,15 @@ static int slot_fill(struct store *st, struct condition_slot *slot, const struct
 	return 0;
 }
 
+/* A child may have marked the slot after its parent has ended and this process has taken it. */
+static bool slot_shows(const struct condition_slot *slot, const struct condition *c)
+{
+	return slot->is_whole && !memcmp(c, &slot->shown, sizeof(*c)) &&
+	       slot_read_mark(slot->fd, slot->index) != SLOT_ABANDONED;
+}
+
 /*
- * Show @c until store_end_saving(@slot->fd). Call this again each second, because the file may be
+ * Show @c until condition_release(). Call this again each second, because the file may be
  * deleted. @slot->fd is -1 at first.
  */
 int store_show_condition(struct store *st, struct condition_slot *slot, const struct condition *c)
@@ -100,10 +137,9 @@ int store_show_condition(struct store *st, struct condition_slot *slot, const st
 	struct stat file;
 
 	if (slot->fd >= 0 && !fstat(slot->fd, &file) && file.st_nlink)
-		return slot->is_whole && !memcmp(c, &slot->shown, sizeof(*c)) ? 0 :
-		       slot_fill(st, slot, c);
-	store_end_saving(slot->fd);
-	*slot = (struct condition_slot){ .fd = -1 };
+		return slot_shows(slot, c) ? 0 : slot_fill(st, slot, c);
+	condition_release(slot);
+	slot->is_whole = false;
 	return slot_claim(st, slot) ? : slot_fill(st, slot, c);
 }
 
@@ -120,6 +156,8 @@ static bool slot_read(int fd, unsigned int index, struct condition *c)
 	*c = (struct condition){ (uint32_t)(lock.l_start + lock.l_len - 2 - index * SLOT) };
 	if (pread64(fd, &c->says, sizeof(c->says), index * SLOT) != sizeof(c->says))
 		memset(&c->says, 0, sizeof(c->says));
+	if (c->says.remedy[PAXOSNL_REPORT_MAX] == SLOT_ABANDONED)
+		return false;
 	c->says.text[PAXOSNL_REPORT_MAX] = '\0';
 	c->says.remedy[PAXOSNL_REPORT_MAX] = '\0';
 	return c->level < CONDITION_LEVELS;
@@ -150,35 +188,46 @@ int store_find_conditions(const struct store *st, struct condition all[CONDITION
 
 static bool slot_read_vitals(int fd, unsigned int index, struct vitals *v)
 {
-	char valid;
-
-	return pread64(fd, &valid, 1, (index + 1) * SLOT - 1) == 1 && valid == 1 &&
+	return slot_read_mark(fd, index) == SLOT_HAS_VITALS &&
 	       pread64(fd, v, sizeof(*v), VITALS_AT(index)) == sizeof(*v);
 }
 
-/* Of an application that has ended, the size counts for as long as its position does. */
+static void vitals_merge(struct vitals *all, const struct vitals *v)
+{
+	if (v->alive_at && (!all->alive_at || v->alive_at < all->alive_at))
+		all->alive_at = v->alive_at;
+	if (v->size > all->size || (v->size == all->size && !all->device)) {
+		all->size = v->size;
+		all->device = v->device;
+	}
+}
+
+/*
+ * Get the oldest sign of life and the largest state of the live handles. If none tells its vitals,
+ * the size of an application that has ended counts for as long as its position does.
+ */
 struct vitals store_vitals(const struct store *st)
 {
 	const int fd = conditions_open(st);
-	struct vitals found = { 0 }, v;
+	struct vitals live = { 0 }, ended = { 0 }, v;
 	unsigned int index;
 	struct condition c;
 
 	if (fd < 0)
-		return found;
+		return live;
 	for (index = 0; index < CONDITIONS_MAX; index++) {
 		/* In this order, because a new owner writes before it locks its level. */
 		const bool owned = slot_read(fd, index, &c);
 
 		if (!slot_read_vitals(fd, index, &v))
 			continue;
-		if (owned) {
-			found = v;
-			break;
-		}
-		if (!found.size && store_has_position(st))
-			found = (struct vitals){ .size = v.size, .device = v.device };
+		if (owned)
+			vitals_merge(&live, &v);
+		else if (!ended.size)
+			ended = (struct vitals){ .size = v.size, .device = v.device };
 	}
 	close(fd);
-	return found;
+	if (vitals_are_told(&live) || (!ended.size && !ended.device))
+		return live;
+	return store_has_position(st) ? ended : live;
 }

@@ -33,15 +33,18 @@ struct condition {
  * @index: number of the slot
  * @shown: the last condition that was passed on
  * @is_whole: its text was written too
+ * @is_inherited: the parent of this process had the slot at fork()
  */
 struct condition_slot {
 	int fd;
 	unsigned int index;
 	struct condition shown;
 	bool is_whole;
+	bool is_inherited;
 };
 
 int store_show_condition(struct store *st, struct condition_slot *slot, const struct condition *c);
+void condition_release(struct condition_slot *slot);
 int store_find_conditions(const struct store *st, struct condition all[CONDITIONS_MAX]);
 struct vitals store_vitals(const struct store *st);
 

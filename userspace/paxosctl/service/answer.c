@@ -14,6 +14,8 @@
 #include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/param.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "netlink/nl.h"
@@ -25,14 +27,20 @@
 #define WAIT_LOOK	50	/* ms between two looks at the files for PAXOS_ACCESS_WAIT */
 #define RUNNING_LOOK	1000	/* likewise, for PAXOS_ACCESS_RUNNING and _REPORT */
 
-/* The rest of a user's connections stay free for requests that end. */
-#define WAITS_MAX	(CONNECTIONS_USER / 2)
+/*
+ * A handle keeps up to three connections open, and more while it saves. Reports may exceed this
+ * limit, because their slots bound them.
+ */
+#define WAITS_MAX	(4 * CONDITIONS_MAX)
+
+_Static_assert(WAITS_MAX + CONDITIONS_MAX < CONNECTIONS_USER, "requests that end need room");
 
 /**
  * struct peer - a connection
  * @fd: its descriptor
  * @kind: the socket through which it came
  * @others: number of the user's other connections to that socket
+ * @process: pidfd of the process that has connected, -1 = not known
  * @request: what the peer has sent
  * @st: the group and its directory
  */
@@ -40,6 +48,7 @@ struct peer {
 	int fd;
 	enum socket_kind kind;
 	unsigned int others;
+	int process;
 	struct paxos_access_request request;
 	struct store st;
 };
@@ -56,6 +65,32 @@ static bool peer_send(const struct peer *p, const void *bytes, size_t length)
 static int peer_receive(const struct peer *p, void *bytes, size_t length)
 {
 	return access_receive(p->fd, bytes, length, NULL, ACCESS_PATIENT);
+}
+
+/* Returns false if the process has ended. One outside this PID namespace stays unknown. */
+static bool peer_find_process(struct peer *p)
+{
+	socklen_t length = sizeof(struct ucred);
+	struct ucred peer;
+
+	if (getsockopt(p->fd, SOL_SOCKET, SO_PEERCRED, &peer, &length) || !peer.pid)
+		return true;
+	p->process = (int)syscall(SYS_pidfd_open, peer.pid, 0);
+	return p->process >= 0 || errno != ESRCH;
+}
+
+/*
+ * Like poll() for the peer's next message or its end. A child of fork() may keep the connection of
+ * a process that has ended. If that child uses the handle, it connects again.
+ */
+static int peer_poll(const struct peer *p, int timeout)
+{
+	struct pollfd fds[] = { { p->fd, POLLIN }, { p->process, POLLIN } };
+	const int ready = poll(fds, ARRAY_SIZE(fds), timeout);
+
+	if (fds[1].revents)
+		shutdown(p->fd, SHUT_RDWR);
+	return ready;
 }
 
 static bool peer_accept(const struct peer *p, uint64_t number)
@@ -317,7 +352,7 @@ static int answer_save_frozen(struct peer *p)
 	/* A channel would keep the module loaded. */
 	watch_close(p->st.nl);
 	if (!rc && peer_accept(p, 0))
-		TEMP_FAILURE_RETRY(poll(&(struct pollfd){ p->fd, POLLIN }, 1, -1));
+		TEMP_FAILURE_RETRY(peer_poll(p, -1));
 	rc = rc ? : peer_look(p) ? : snapshot_save_frozen(&p->st, &f, t, &label, arrival_cb, &a);
 	store_note_unsaved(&p->st, rc);
 	store_end_saving(f.fd);
@@ -368,8 +403,7 @@ static int answer_running(struct peer *p)
 	int lock = -1;
 
 	goes_on = peer_accept(p, store_keep_running(&p->st, &lock) == -ENODATA);
-	while (goes_on && poll(&(struct pollfd){ p->fd, POLLIN }, 1, RUNNING_LOOK) <= 0 &&
-	       !peer_look(p))
+	while (goes_on && peer_poll(p, RUNNING_LOOK) <= 0 && !peer_look(p))
 		goes_on = store_keep_running(&p->st, &lock) != -ENODATA || peer_accept(p, 1);
 	store_end_saving(lock);
 	return 0;
@@ -406,7 +440,7 @@ static int answer_report(struct peer *p)
 	const bool accepted = !rc && peer_accept(p, 0);
 
 	while (accepted && !rc) {
-		if (poll(&(struct pollfd){ p->fd, POLLIN }, 1, RUNNING_LOOK) > 0) {
+		if (peer_poll(p, RUNNING_LOOK) > 0) {
 			if (peer_receive(p, &p->request, sizeof(p->request)))
 				break;
 			rc = peer_take_condition(p, &c);
@@ -425,7 +459,7 @@ static int answer_saving(struct peer *p)
 	if (lock < 0)
 		return lock;
 	if (peer_accept(p, 0))
-		poll(&(struct pollfd){ p->fd, POLLIN }, 1, -1);
+		peer_poll(p, -1);
 	store_end_saving(lock);
 	return 0;
 }
@@ -453,7 +487,7 @@ static int answer_wait(struct peer *p)
 
 	if (rc)
 		return rc;
-	while (!news && !poll(&(struct pollfd){ p->fd, POLLIN }, 1, WAIT_LOOK))
+	while (!news && !peer_poll(p, WAIT_LOOK))
 		news = (store_save_is_asked(&p->st) ? PAXOS_ACCESS_WANTED : 0) |
 		       (peer_lacks_files(p) ? PAXOS_ACCESS_MISSING : 0);
 	peer_accept(p, news);
@@ -513,7 +547,7 @@ static int answer_request(struct peer *p)
 	case PAXOS_ACCESS_SAVE_FROZEN:
 		return peer_may_stay(p) ? : peer_look(p) ? : answer_save_frozen(p);
 	case PAXOS_ACCESS_REPORT:
-		return peer_may_stay(p) ? : answer_report(p);
+		return answer_report(p);
 	default:
 		return nl_error(p->st.nl, -EOPNOTSUPP, "the service does not know this request");
 	}
@@ -522,13 +556,15 @@ static int answer_request(struct peer *p)
 /* The process must end afterwards, which closes all that is still open. */
 void answer_connection(int fd, const char *name, enum socket_kind kind, unsigned int others)
 {
-	struct peer p = { fd, kind, others, .st.name = name };
+	struct peer p = { fd, kind, others, .process = -1, .st.name = name };
 	int rc;
 
 	if (others >= CONNECTIONS_USER)
 		return peer_fail(&p, -EUSERS, true, "this user has too many connections");
 	if (access_receive(fd, &p.request, sizeof(p.request), NULL, ACCESS_PROMPT))
 		return;
+	if (!peer_find_process(&p))
+		shutdown(fd, SHUT_RDWR);
 	if (p.request.version != PAXOS_ACCESS_VERSION)
 		return peer_fail(&p, -EPROTONOSUPPORT, false,
 				 "the service is older than the library: upgrade and restart it");

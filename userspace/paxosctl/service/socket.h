@@ -6,8 +6,8 @@
 #include "config/allow.h"
 
 /* Connections of one socket: of all users, and of one. */
-#define CONNECTIONS_MAX		64
-#define CONNECTIONS_USER	32
+#define CONNECTIONS_MAX		192
+#define CONNECTIONS_USER	96
 
 /* listen.c */
 
