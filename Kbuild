@@ -17,6 +17,7 @@ paxos-core := \
 	kmod/core/journal/restore.o \
 	kmod/core/journal/ring.o \
 	kmod/core/leader/announce.o \
+	kmod/core/leader/clients.o \
 	kmod/core/leader/confirm.o \
 	kmod/core/leader/follow.o \
 	kmod/core/leader/heartbeat.o \

@@ -62,6 +62,7 @@ static noinline int put_survey(struct sk_buff *skb, struct paxos_group *group)
 		return 0;
 	if (nla_put(skb, PAXOS_A_LEADER_COSTS, sizeof(costs.cost), costs.cost) ||
 	    nla_put(skb, PAXOS_A_LEADER_PRIORITIES, sizeof(costs.priority), costs.priority) ||
+	    nla_put(skb, PAXOS_A_LEADER_LATENCIES, sizeof(costs.latency), costs.latency) ||
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_LEADER_BEHIND, costs.behind) ||
 	    (costs.loaded && nla_put_flag(skb, PAXOS_A_LEADER_LOADED)))
 		return -EMSGSIZE;

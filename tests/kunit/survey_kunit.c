@@ -2,6 +2,7 @@
 /* Tests of the survey and of hand-overs. tests/sim/place.c has those with delays. P44 */
 
 #include "cluster.h"
+#include "core/leader/clients.h"
 #include "core/leader/survey.h"
 
 static void offer(struct cluster *c, u8 node)
@@ -14,7 +15,7 @@ static void offer(struct cluster *c, u8 node)
 /* Node 1 leads a group that is in use, and each node has a candidate. */
 static struct cluster *new_group(struct kunit *test)
 {
-	const u64 features = PAXOS_FEATURE_PING | PAXOS_FEATURE_SUCCESSOR;
+	const u64 features = PAXOS_FEATURE_PING | PAXOS_FEATURE_SUCCESSOR | PAXOS_FEATURE_PATH_COST;
 	struct cluster *c = cluster_new_group(test, 3);
 	struct paxos_value *value;
 	u8 id, k;
@@ -129,6 +130,57 @@ static void leader_does_not_resign_to_a_silenced_voter(struct kunit *test)
 	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->grant.ballot, 0);
 }
 
+static void set_trip(struct paxos_peer *peer, u16 ms)
+{
+	peer->flow.sampled = true;
+	peer->flow.last_rtt = ms;
+	peer->flow.trip.mean = 1000U * ms;
+}
+
+static void successor_is_chosen_by_its_cost_or_else_by_its_distance(struct kunit *test)
+{
+	struct paxos_core *core = cluster_core(new_group(test), 1);
+	const u64 both = paxos_core_others(core);
+
+	set_trip(&core->peer[1], 1);
+	set_trip(&core->peer[2], 0);
+	KUNIT_EXPECT_EQ(test, paxos_survey_best_placed(core, both), both);
+	set_trip(&core->peer[1], 100);
+	set_trip(&core->peer[2], 20);
+	KUNIT_EXPECT_EQ(test, paxos_survey_best_placed(core, both), paxos_node_bit(3));
+	core->peer[1].pings.reported_at = core->now;
+	core->peer[1].pings.cost = 10000;
+	KUNIT_EXPECT_EQ(test, paxos_survey_best_placed(core, both), paxos_node_bit(2));
+}
+
+static void paths_are_reported_only_to_a_leader_with_the_feature(struct kunit *test)
+{
+	struct cluster *c = new_group(test);
+
+	cluster_core(c, 3)->peer[0].features.release.features = PAXOS_FEATURE_PING;
+	priority_of(test, c, 2);
+	priority_of(test, c, 2);
+	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->survey.path[1][2], 0);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->survey.path[2][1], 0);
+}
+
+static void latency_is_the_mean_of_the_recent_requests(struct kunit *test)
+{
+	static const u32 cost[] = { 60, 60, 30, 30, 30 }, own_path[] = { 0, 2, 60, 60, 70 };
+	struct paxos_core *core = cluster_core(cluster_new_group(test, 5), 1);
+
+	KUNIT_EXPECT_EQ(test, paxos_clients_latency(core, 3, cost, own_path), 0);
+	paxos_clients_count_writes(core, 2, 2);
+	KUNIT_EXPECT_EQ(test, paxos_clients_latency(core, 1, cost, own_path), 2 + 60);
+	KUNIT_EXPECT_EQ(test, paxos_clients_latency(core, 3, cost, own_path), 58 + 30);
+	core->survey.path[2][1] = 70;
+	KUNIT_EXPECT_EQ(test, paxos_clients_latency(core, 3, cost, own_path), 70 + 30);
+	core->now += 1000;
+	paxos_clients_age(core);
+	paxos_clients_count_read(core, 1);
+	KUNIT_EXPECT_EQ(test, paxos_clients_latency(core, 3, cost, own_path), (100 + 60) / 2);
+}
+
 static void full_leader_with_a_hung_disk_gives_up_if_others_have_room(struct kunit *test)
 {
 	struct cluster *c = new_group(test);
@@ -154,6 +206,9 @@ static struct kunit_case survey_cases[] = {
 	KUNIT_CASE(round_trip_delays_a_failover_by_at_most_500_ms),
 	KUNIT_CASE(all_candidates_get_the_spacing_of_the_leader),
 	KUNIT_CASE(leader_does_not_resign_to_a_silenced_voter),
+	KUNIT_CASE(successor_is_chosen_by_its_cost_or_else_by_its_distance),
+	KUNIT_CASE(paths_are_reported_only_to_a_leader_with_the_feature),
+	KUNIT_CASE(latency_is_the_mean_of_the_recent_requests),
 	KUNIT_CASE(full_leader_with_a_hung_disk_gives_up_if_others_have_room),
 	{}
 };

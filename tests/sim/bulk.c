@@ -210,6 +210,7 @@ bool bulk_order(struct sim_order *order, const char *kind)
 		[LOAD_HAND_OVER_TWO] = "hand-over-two", [LOAD_PLANNED] = "planned",
 		[LOAD_MAP] = "map", [LOAD_EQUAL] = "equal", [LOAD_BAD_LINK] = "bad-link",
 		[LOAD_BARRED] = "barred", [LOAD_CHASED] = "chased", [LOAD_GAPS] = "gaps",
+		[LOAD_REGIONS] = "regions", [LOAD_RESIGNS] = "resigns", [LOAD_FLAPS] = "flaps",
 	};
 	static const char *const knobs[] = {
 		"nodes=3", "learners=0", "quorum_2=0", "quorum_fast=0", "window=1024",

@@ -39,7 +39,7 @@ static int print_usage(FILE *file)
 	      "       sim -h\n"
 	      "LOAD := { leader | follower | fast | catch-up | idle | learner | return |\n"
 	      "          hand-over | hand-over-two | planned | map | equal | bad-link |\n"
-	      "          barred | chased | gaps }\n", file);
+	      "          barred | chased | gaps | regions | resigns | flaps }\n", file);
 	return 2;
 }
 

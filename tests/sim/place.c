@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Tests of the leader's placement (P44). They are bulk loads (see bulk.c) that last for the knob
- * "seconds". A program at the first leader submits four values a second, or fills the links if
- * these have a rate. Each of its values must be decided.
+ * "seconds". A program submits four values a second, or fills the links if these have a rate. It
+ * runs at the first leader, or in "map" and "flaps" at a follower. Each value must be decided.
  *
- * map		Random delays and losses. The lead settles within twice the best cost plus 2 ms.
+ * map		Random delays and losses. The lead settles within twice the best cost plus 2 ms,
+ *		among the voters that suit the program, and no move makes the program slower.
  * equal	The links are equal. The lead never moves.
  * bad-link	The leader's link gets 60 ms, or with an even seed 15 % loss. The lead leaves
  *		within half of the seconds.
  * barred	The same with delay, but the seed gives the others a reason not to take over.
  * chased	The delay follows the lead. Moves become rarer.
  * gaps		All links are silent for 0.1 s, every two seconds. No node loses its leader.
+ * regions	Five voters in three regions. The seed selects the program's host, and 1 is the first
+ *		leader. The lead leaves its region only if the program runs elsewhere.
+ * resigns	One voter gets 100 ms, and the leader resigns every 3 s. That voter never leads.
+ * flaps	The best placed voter is cut off for a second, with the seed as the period in
+ *		seconds. It gets the lead back ever more rarely.
  */
 #include <stdlib.h>
 
@@ -36,6 +42,12 @@ void place_order(struct sim_order *order)
 static uint64_t elapsed(const struct sim *sim)
 {
 	return sim->now - sim->bulk.begun;
+}
+
+/* Get the index of the node that comes @n places after the first leader. */
+static uint32_t after_first(const struct sim *sim, uint64_t n)
+{
+	return (uint32_t)((sim->bulk.leader - 1U + n) % sim->n_nodes);
 }
 
 static void set_link(struct sim_map *m, uint32_t i, uint32_t k, uint32_t delay, uint32_t loss)
@@ -79,9 +91,31 @@ static double best_cost(const struct sim *sim)
 	return best;
 }
 
+/* Get the ms that a value of the program takes if the node with index @i leads. */
+static double latency_under(const struct sim *sim, uint32_t i)
+{
+	const uint32_t at = sim->bulk.at - 1U;
+	const bool is_pair = sim->n_nodes == 3 && at != i;
+
+	return path_cost(sim, at, i) + (is_pair ? 0 : voter_cost(sim, i));
+}
+
+/* The voters know a rate of loss only roughly, so latencies within a fifth count as equal. */
+static bool is_slower(const struct sim *sim, uint32_t i, uint32_t than)
+{
+	return latency_under(sim, i) > 1.2 * latency_under(sim, than) + 1;
+}
+
 static bool is_well_placed(const struct sim *sim)
 {
-	return voter_cost(sim, sim->map.leader - 1U) <= 2 * best_cost(sim) + 2;
+	const uint32_t leader = sim->map.leader - 1U;
+	uint32_t i;
+
+	for (i = 0; i < sim->n_nodes; i++)
+		if (voter_cost(sim, leader) > 2 * voter_cost(sim, i) + 2 &&
+		    is_slower(sim, leader, i))
+			return false;
+	return true;
 }
 
 /* Draw a map on which the lead has to move. */
@@ -123,6 +157,63 @@ static void bar(struct sim *sim, struct sim_node *node)
 		candidate_set_priority(sim, node->id, sim->order->seed % 3 == 1 ? 1 : 0);
 }
 
+/* The second region has the quickest quorum, which it forms with the third. */
+static void draw_regions(struct sim *sim)
+{
+	static const uint32_t delay[3][3] = { { 0 }, { 30000 }, { 35000, 15000 } };
+	uint32_t i, k;
+
+	for (i = 0; i < min(sim->n_nodes, 5U); i++)
+		for (k = 0; k < i; k++)
+			set_link(&sim->map, after_first(sim, i), after_first(sim, k),
+				 delay[i / 2][k / 2], 0);
+}
+
+/* The first leader is near all other nodes, and these are far from each other. */
+static void draw_star(struct sim *sim)
+{
+	uint32_t i, k;
+
+	for (i = 0; i < sim->n_nodes; i++)
+		for (k = 0; k < i; k++)
+			set_link(&sim->map, after_first(sim, i), after_first(sim, k),
+				 k ? 15000 : 5000, 0);
+}
+
+static void flap(struct sim *sim)
+{
+	const uint64_t period = max(sim->order->seed, 2) * SECOND;
+	const uint32_t first = after_first(sim, 0);
+	uint32_t i;
+
+	memset(sim->cut, 0, sizeof(sim->cut));
+	if (elapsed(sim) < period || elapsed(sim) % period >= SECOND)
+		return;
+	for (i = 0; i < sim->n_nodes; i++)
+		sim->cut[i] = i == first ? U64_MAX : BIT_ULL(first);
+}
+
+static void resign_in_turn(struct sim *sim)
+{
+	struct paxos_event resign = { .type = PAXOS_EVENT_RESIGN };
+	const uint8_t far = (uint8_t)(after_first(sim, 1) + 1);
+
+	spoil(sim, far, 50000, 0);
+	if (sim->map.leader == far)
+		sim_fail(sim, "placement: the far node %u leads", far);
+	/* Just before the next value, all logs are equally long. */
+	if ((elapsed(sim) + TURN) % (3 * SECOND) == 0)
+		node_step(sim, sim_node(sim, sim->map.leader), &resign);
+}
+
+static void place_program(struct sim *sim)
+{
+	if (sim->order->load == LOAD_MAP || sim->order->load == LOAD_FLAPS)
+		sim->bulk.at = (uint8_t)(after_first(sim, 1) + 1);
+	if (sim->order->load == LOAD_REGIONS)
+		sim->bulk.at = (uint8_t)(after_first(sim, sim->order->seed - 1) + 1);
+}
+
 static void change_links(struct sim *sim)
 {
 	const enum sim_load load = sim->order->load;
@@ -134,8 +225,16 @@ static void change_links(struct sim *sim)
 	if (load == LOAD_GAPS && elapsed(sim) >= FAULT_AT)
 		memset(sim->cut, elapsed(sim) % (2 * SECOND) < SECOND / 10 ? 0xff : 0,
 		       sizeof(sim->cut));
+	if (load == LOAD_RESIGNS && elapsed(sim) >= FAULT_AT)
+		resign_in_turn(sim);
+	if (load == LOAD_FLAPS)
+		flap(sim);
 	if (elapsed(sim) != FAULT_AT)
 		return;
+	if (load == LOAD_REGIONS)
+		draw_regions(sim);
+	if (load == LOAD_FLAPS)
+		draw_star(sim);
 	if (load == LOAD_MAP)
 		draw_map(sim);
 	if (load == LOAD_BAD_LINK || load == LOAD_BARRED)
@@ -172,6 +271,8 @@ uint64_t place_turn(struct sim *sim, uint64_t client)
 		m->leader = sim->node[i].id;
 		m->settled_at = elapsed(sim);
 	}
+	if (!elapsed(sim))
+		place_program(sim);
 	change_links(sim);
 	if (elapsed(sim) % SECOND == 0)
 		trim_logs(sim);
@@ -217,6 +318,8 @@ static bool judge(const struct sim *sim)
 	printf("%u values, %u failed", (uint32_t)sim->bulk.submitted, m->unknown);
 	switch (sim->order->load) {
 	case LOAD_MAP:
+		if (m->changes == moves && is_slower(sim, m->leader - 1U, after_first(sim, 0)))
+			return false;
 		return is_well_placed(sim) && moves <= 2 * (1 + m->changes - moves) &&
 		       (!m->moves[1] || m->changes > moves);
 	case LOAD_BAD_LINK:
@@ -228,6 +331,14 @@ static bool judge(const struct sim *sim)
 		return m->moves[0] >= 2 && m->moves[1] <= m->moves[0] / 3;
 	case LOAD_GAPS:
 		return !sim->bulk.lost;
+	case LOAD_REGIONS:
+		if (sim->map.delay[sim->bulk.at - 1][after_first(sim, 0)])
+			return moves == 1 && cost == best;
+		return !m->changes;
+	case LOAD_RESIGNS:
+		return m->changes >= sim->plan.seconds / 4 && !moves;
+	case LOAD_FLAPS:
+		return m->moves[0] >= 2 && m->moves[0] <= 3 && m->moves[1] <= 1;
 	default:
 		if (!sim->plan.rate)
 			return !moves;

@@ -170,6 +170,9 @@ enum sim_load {
 	LOAD_BARRED,
 	LOAD_CHASED,
 	LOAD_GAPS,
+	LOAD_REGIONS,
+	LOAD_RESIGNS,
+	LOAD_FLAPS,
 	LOAD_LATENCY,	/* see latency/judge.c */
 };
 

@@ -1171,6 +1171,13 @@ attribute-sets:
         name: loaded
         type: flag
         doc: The values of this node fill a link, which may have raised its cost.
+      -
+        name: latencies
+        type: binary
+        doc: >-
+          One u32 for each node id, with the mean microseconds that the recent writes and reads
+          would take if that voter led. It is 0 if that is not known, as at a follower. Present
+          together with costs.
   -
     name: barrier
     name-prefix: paxos-a-barrier-
@@ -1964,6 +1971,7 @@ operations:
             - priorities
             - behind
             - loaded
+            - latencies
       dump:
         reply: *leader-reply
     -

@@ -5,6 +5,7 @@
  * a heartbeat, and keeps one question for each member meanwhile. P26
  */
 #include "announce.h"
+#include "clients.h"
 #include "confirm.h"
 #include "leader.h"
 #include "quiesce.h"
@@ -52,6 +53,7 @@ bool paxos_confirm_poll(struct paxos_core *core, u8 from, u64 ballot, u64 *point
 	*point = find_point(core);
 	paxos_announce_await(core, from, *point, *point);
 	paxos_survey_used(core);
+	paxos_clients_count_read(core, from);
 	return true;
 }
 
@@ -113,6 +115,7 @@ enum paxos_reason paxos_confirm_keep(struct paxos_core *core, u8 from,
 		repeat_exchange(core, read->beat, ob);
 		return PAXOS_REASON_DUPLICATE;
 	}
+	paxos_clients_count_read(core, from);
 	g->reads.members |= paxos_node_bit(from);
 	read->number = question->number;
 	read->point = find_point(core);

@@ -9,12 +9,14 @@
 /**
  * struct paxos_costs - the results for programs; the index is the node id - 1
  * @cost: see &paxos_wire_ping.cost
+ * @latency: mean microseconds of the recent requests if this voter led, 0 = not known
  * @priority: see &paxos_wire_ping.priority
  * @behind: voters that have a cost and have not caught up
  * @loaded: this node's own values may have raised its cost
  */
 struct paxos_costs {
 	u32 cost[PAXOS_NODE_MAX];
+	u32 latency[PAXOS_NODE_MAX];
 	u8 priority[PAXOS_NODE_MAX];
 	u64 behind;
 	bool loaded;
@@ -29,6 +31,7 @@ enum paxos_reason paxos_survey_receive(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob);
 bool paxos_survey_is_ready(const struct paxos_core *core, const struct paxos_peer *peer);
 bool paxos_survey_costs(const struct paxos_core *core, struct paxos_costs *costs);
+u64 paxos_survey_best_placed(const struct paxos_core *core, u64 voters);
 u32 paxos_survey_quorum_trip(const struct paxos_core *core);
 u16 paxos_survey_longest_trip(const struct paxos_core *core);
 

@@ -34,6 +34,19 @@ struct paxos_pings {
 };
 
 /**
+ * struct paxos_clients - the recent requests of the programs at one member
+ * @writes: PAXOS_REQUEST_WEIGHT for each value, halved every second
+ * @reads: the same for each question of a read
+ */
+struct paxos_clients {
+	u64 writes;
+	u64 reads;
+};
+
+/* A single request counts for 12 s, as long as the rounds that it causes. */
+#define PAXOS_REQUEST_WEIGHT	4096ULL
+
+/**
  * struct paxos_survey - this node's part in the measurement
  * @offered_until: a candidate counts as running until this time
  * @abstains_until: this node must not be handed the lead until this time
@@ -49,6 +62,10 @@ struct paxos_pings {
  * @priority: priority of the candidate, 0 = it takes no part in placement
  * @compares: the leader begins rounds at the high rate
  * @drains: the leader sends no values until @due_at
+ * @halved_at: time when @clients were last halved
+ * @clients: what this leader has served, by node id - 1
+ * @path: the costs that voters have reported of their paths, by the places of the reporter and the
+ *	other end in the membership; 0 = not known
  */
 struct paxos_survey {
 	u64 offered_until;
@@ -65,6 +82,9 @@ struct paxos_survey {
 	u8 priority;
 	bool compares;
 	bool drains;
+	u64 halved_at;
+	struct paxos_clients clients[PAXOS_NODE_MAX];
+	u32 path[PAXOS_VOTERS_MAX][PAXOS_VOTERS_MAX];
 };
 
 #endif

@@ -149,6 +149,7 @@ static int candidate_member_cb(const struct paxosnl_member *member, void *data)
 
 static void candidate_leader(struct paxosnl_candidate *c, uint64_t ballot)
 {
+	placement_leader(&c->placement, rule_node(ballot), c->events->successor, nl_now());
 	candidate_step(c, &(struct election_event){
 		.type = ELECTION_LEADER,
 		.leader = ballot,

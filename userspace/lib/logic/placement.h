@@ -14,8 +14,15 @@ struct placement_view {
 	bool leads;				/* that is this node */
 	bool loaded;				/* its own values may have raised its cost */
 	uint32_t cost[PAXOS_NODE_MAX];		/* time to reach a quorum, 0 = not known */
+	uint32_t latency[PAXOS_NODE_MAX];	/* of the clients if it led, 0 = not known */
 	uint8_t priority[PAXOS_NODE_MAX];	/* 0 = it must not be handed the lead */
 	uint64_t behind;			/* voters that have not caught up */
+};
+
+/* How often a voter has lost the lead without resigning. */
+struct placement_losses {
+	unsigned int count;
+	uint64_t last_at;
 };
 
 /* Zeroed at first. */
@@ -27,8 +34,11 @@ struct placement {
 	uint32_t cost;		/* this node's cost at that time */
 	uint32_t successor;	/* its successor, 0 = the move has been judged */
 	bool arrived;		/* the successor was seen to lead */
+	uint32_t leader;	/* the present or last leader, 0 = none yet, or it has resigned */
+	struct placement_losses losses[PAXOS_NODE_MAX];
 };
 
+void placement_leader(struct placement *p, uint32_t leader, bool resigned, uint64_t now);
 uint32_t placement_step(struct placement *p, const struct placement_view *v, uint64_t now);
 void placement_moved(struct placement *p, const struct placement_view *v, uint32_t successor,
 		     uint64_t now);

@@ -112,6 +112,7 @@ static int costs_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *data)
 	view->loaded = tb[PAXOS_A_LEADER_LOADED];
 	view->behind = nl_u64(tb[PAXOS_A_LEADER_BEHIND]);
 	costs_copy(view->cost, sizeof(view->cost), tb[PAXOS_A_LEADER_COSTS]);
+	costs_copy(view->latency, sizeof(view->latency), tb[PAXOS_A_LEADER_LATENCIES]);
 	costs_copy(view->priority, sizeof(view->priority), tb[PAXOS_A_LEADER_PRIORITIES]);
 	return 0;
 }
