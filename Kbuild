@@ -58,7 +58,9 @@ paxos-core := \
 	kmod/core/request/transmit.o \
 	kmod/core/state/flow.o \
 	kmod/core/state/log.o \
+	kmod/core/state/loss.o \
 	kmod/core/state/membership.o \
+	kmod/core/state/offload.o \
 	kmod/core/state/outbox.o \
 	kmod/core/state/path.o \
 	kmod/core/state/retry.o \

@@ -132,6 +132,7 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 	if (event->type == PAXOS_EVENT_TICK) {
 		group->armed = 0;
 		event->heard = scratch->heard;
+		event->trained = atomic64_xchg(&group->trained, 0);
 		paxos_remote_read_status(group, scratch->heard);
 	}
 	bits = paxos_step(core, event, ob);
@@ -150,6 +151,7 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		paxos_core_header(core, &scratch->out_header);
 		scratch->out_header.sequence = group->sequence + 1;
 		group->sequence += ob->n_out;
+		scratch->no_trains = core->offloads.broken;
 	}
 	result->peers = bits & PAXOS_STEP_PEERS;
 	result->held = bits & PAXOS_STEP_HELD;

@@ -79,6 +79,7 @@ struct paxos_trimming {
  * @peer: links to the members, by node id - 1; read under RCU, written under the namespace's
  *	mutex
  * @backlog: datagrams to the members that this host still holds
+ * @trained: see &paxos_event.trained
  * @due: entry in &paxos_timer.due, while @armed is set
  * @refill: work that allocates memory for @pool
  * @peers_changed: work that updates @peer after the log has changed members or their addresses
@@ -128,6 +129,7 @@ struct paxos_group {
 	bool last;
 	struct paxos_peer_link __rcu *peer[PAXOS_NODE_MAX];
 	struct paxos_backlog *backlog;
+	atomic64_t trained;
 	struct timerqueue_node due;
 	struct work_struct refill;
 	struct delayed_work peers_changed;

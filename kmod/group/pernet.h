@@ -72,6 +72,7 @@ struct paxos_timer {
  * @owner_mutex: guards @owners and &paxos_group.owners
  * @owners: owners of ballots, barriers and submissions, by netlink port; see owner.c
  * @stats: counters for datagrams that belong to no group
+ * @queue_dropped_at: time in ms when the counter queue-drops last rose, 0 = never
  * @quota: counts the groups and the CPU time of @timer, see quota.c
  * @timer: the timer that runs the ticks of all groups
  *
@@ -90,6 +91,7 @@ struct paxos_net {
 	struct mutex owner_mutex;	/* owners */
 	DECLARE_HASHTABLE(owners, 6);
 	struct paxos_stats __percpu *stats;
+	atomic64_t queue_dropped_at;
 	struct paxos_quota *quota;
 	struct paxos_timer timer;
 };

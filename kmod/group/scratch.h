@@ -66,6 +66,7 @@ struct paxos_coalesce {
  * @queued: entry in &paxos_group.outputs. From the time it is queued until this CPU gets the
  *	group's output lock, another CPU may use @out_header, @outbox, @out, @page and @subkeys.
  * @out_header: header of the step's messages; valid if @outbox has messages
+ * @no_trains: members that must get single datagrams; valid and shared like @out_header
  * @outbox: the step's messages, notes and finished submissions
  * @out: the datagram that is sent
  * @page: memory for datagrams that are sent as one packet; the packets keep references to it
@@ -84,6 +85,7 @@ struct paxos_scratch {
 	bool busy;
 	struct llist_node queued;
 	struct paxos_header out_header;
+	u64 no_trains;
 	struct paxos_outbox outbox;
 	u8 out[PAXOS_WIRE_LONG];
 	struct page_frag page;

@@ -14,6 +14,7 @@
 #include "pernet.h"
 #include "socket.h"
 #include "stats.h"
+#include "timer.h"
 #include "train.h"
 
 /*
@@ -94,8 +95,10 @@ static void note_drops(struct paxos_socket *socket, u32 drops)
 	t->failures = min(t->failures + 1, FAILURES_MOST);
 	/* A socket without users may outlast its namespace's counters. */
 	rcu_read_lock();
-	if (rcu_dereference_sk_user_data(socket->demux.sock->sk))
+	if (rcu_dereference_sk_user_data(socket->demux.sock->sk)) {
 		paxos_stats_add(socket->home->stats, PAXOS_COUNTER_QUEUE_DROPS, drops);
+		atomic64_set(&socket->home->queue_dropped_at, paxos_timer_now());
+	}
 	rcu_read_unlock();
 }
 

@@ -15,6 +15,7 @@
 #include "core/replica/catchup.h"
 #include "core/replica/rekey.h"
 #include "group/group.h"
+#include "group/pernet.h"
 #include "group/socket.h"
 #include "group/timer.h"
 #include "nlmsg.h"
@@ -236,6 +237,15 @@ static int put_trimming(struct sk_buff *skb, const struct paxos_group *group)
 	return 0;
 }
 
+static int put_queue_dropped(struct sk_buff *skb, const struct paxos_group *group)
+{
+	const u64 at = group->dead ? 0 : atomic64_read(&group->home->queue_dropped_at);
+
+	if (!at)
+		return 0;
+	return paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_QUEUE_DROPPED, paxos_timer_elapsed(at));
+}
+
 static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_core *core = &group->core;
@@ -270,7 +280,7 @@ static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 	if (why && (nla_put_string(skb, PAXOS_A_GROUP_WHY, why) ||
 		    nla_put_u32(skb, PAXOS_A_GROUP_CAUSE, shown_cause(group))))
 		return -EMSGSIZE;
-	return 0;
+	return put_queue_dropped(skb, group);
 }
 
 /* Returns the members that lack the newest key, judging by their HELLOs or authentication tags. */
@@ -388,6 +398,16 @@ static bool has_twin_elsewhere(struct paxos_group *group, u8 node, const struct 
 	       memcmp(&incarnation, peer->incarnation, sizeof(incarnation));
 }
 
+static int put_path_faults(struct sk_buff *skb, const struct paxos_core *core, u8 node)
+{
+	const u32 loss = paxos_loss_lasting(&core->peer[node - 1].loss, core->now);
+
+	if (core->offloads.broken & paxos_node_bit(node) &&
+	    nla_put_flag(skb, PAXOS_A_MEMBER_NO_TRAINS))
+		return -EMSGSIZE;
+	return loss ? nla_put_u32(skb, PAXOS_A_MEMBER_LOSS, loss) : 0;
+}
+
 static int put_member(struct sk_buff *skb, struct paxos_group *group, u8 node,
 		      const struct paxos_addr *addr, bool admin)
 {
@@ -423,6 +443,7 @@ static int put_member(struct sk_buff *skb, struct paxos_group *group, u8 node,
 	    (peer->flow.sampled &&
 	     nla_put_u32(skb, PAXOS_A_MEMBER_ROUND_TRIP, peer->flow.round_trip_us)) ||
 	    (peer->silenced && nla_put_flag(skb, PAXOS_A_MEMBER_NO_JOURNAL)) ||
+	    put_path_faults(skb, &group->core, node) ||
 	    (counts && nla_put_flag(skb, PAXOS_A_MEMBER_COUNTS)) ||
 	    (twins && nla_put_flag(skb, PAXOS_A_MEMBER_TWINS)) ||
 	    (stranger && nla_put_flag(skb, PAXOS_A_MEMBER_STRANGER)))

@@ -113,16 +113,20 @@ static const struct paxos_out *train_end(const struct paxos_outbox *ob,
 	return out;
 }
 
-static void send_train_to(struct paxos_group *group, u64 to, const struct paxos_out *out,
-			  const struct paxos_out *end, const struct paxos_payload *p)
+/* Send the sealed messages from @out to @end to the first of @to, as one packet if @whole. */
+static void send_train_to(struct paxos_group *group, u64 to, bool whole,
+			  const struct paxos_out *out, const struct paxos_out *end,
+			  const struct paxos_payload *p)
 {
 	struct paxos_socket *socket = READ_ONCE(group->socket);
 	struct paxos_peer_link *link = link_of(group, to);
-	const int err = link ? paxos_xmit_payload(socket, link, p) : -ENOENT;
 	const u32 overhead = p->segment - out->size;
 	const u8 *bytes = p->bytes;
+	int err = -ENOENT;
 	u32 size;
 
+	if (link)
+		err = whole ? paxos_xmit_payload(socket, link, p) : -EOPNOTSUPP;
 	if (!err)
 		paxos_stats_add(group->stats, PAXOS_COUNTER_OUT_SEGMENTED, end - out);
 	for (; out < end; bytes += size, out++) {
@@ -131,6 +135,21 @@ static void send_train_to(struct paxos_group *group, u64 to, const struct paxos_
 				   err == -EOPNOTSUPP ? paxos_xmit(socket, link, bytes, size) :
 							err);
 	}
+}
+
+/* Write the messages from @out to @end to &paxos_scratch.page, which has room for them. */
+static __always_inline void seal_train(struct paxos_group *group, struct paxos_scratch *scratch,
+				       const struct paxos_out *out, const struct paxos_out *end,
+				       struct paxos_payload *p)
+{
+	struct page_frag *frag = &scratch->page;
+	u8 *bytes = page_address(frag->page) + frag->offset;
+
+	for (; out < end; out++)
+		p->length += seal_message(group, scratch, out, bytes + p->length, out->size);
+	frag->offset += p->length;
+	p->bytes = bytes;
+	p->page = frag->page;
 }
 
 /*
@@ -143,9 +162,9 @@ static noinline const struct paxos_out *send_train(struct paxos_group *group,
 {
 	struct paxos_payload p = { .segment = first->size + scratch->outbox.overhead };
 	const u32 room = train_room(group, first->to, p.segment);
-	const struct paxos_out *out, *end = train_end(&scratch->outbox, first, room);
+	const struct paxos_out *end = train_end(&scratch->outbox, first, room);
+	const u64 whole = first->to & ~scratch->no_trains;
 	struct page_frag *frag = &scratch->page;
-	u8 *bytes;
 	u64 to;
 
 	if (end - first < 2 ||
@@ -154,15 +173,30 @@ static noinline const struct paxos_out *send_train(struct paxos_group *group,
 	end = train_end(&scratch->outbox, first, min(room, frag->size - frag->offset));
 	if (end - first < 2)
 		return first;
-	bytes = page_address(frag->page) + frag->offset;
-	for (out = first; out < end; out++)
-		p.length += seal_message(group, scratch, out, bytes + p.length, out->size);
-	frag->offset += p.length;
-	p.bytes = bytes;
-	p.page = frag->page;
+	seal_train(group, scratch, first, end, &p);
 	train_room(group, first->to, p.length - p.segment);
+	if (whole & ~atomic64_read(&group->trained))
+		atomic64_or(whole, &group->trained);
 	for (to = first->to; to; to &= to - 1)
-		send_train_to(group, to, first, end, &p);
+		send_train_to(group, to, whole & to & -to, first, end, &p);
+	return end;
+}
+
+/* Like send_train(), for the two probes with which offload.c tests whether trains arrive. */
+static noinline const struct paxos_out *send_trial(struct paxos_group *group,
+						   struct paxos_scratch *scratch,
+						   struct paxos_out *first)
+{
+	/* A probe keeps its length when it is encrypted. */
+	struct paxos_payload p = { .segment = first->msg.path.length };
+	const struct paxos_out *end = first + 2;
+
+	if (!skb_page_frag_refill(2 * p.segment, &scratch->page, GFP_ATOMIC | __GFP_NOWARN))
+		return first;
+	first[0].size = p.segment;
+	first[1].size = p.segment;
+	seal_train(group, scratch, first, end, &p);
+	send_train_to(group, first->to, true, first, end, &p);
 	return end;
 }
 
@@ -205,9 +239,14 @@ void paxos_send_outbox(struct paxos_group *group, struct paxos_scratch *scratch)
 			if (sent > out)
 				continue;
 		}
-		if (out->msg.type == PAXOS_WIRE_PATH && !out->msg.path.answer &&
-		    !fit_probe(group, out))
-			continue;
+		if (out->msg.type == PAXOS_WIRE_PATH && !out->msg.path.answer) {
+			if (!fit_probe(group, out))
+				continue;
+			if (out->msg.path.begins_train)
+				sent = send_trial(group, scratch, out);
+			if (sent > out)
+				continue;
+		}
 		length = seal_message(group, scratch, out, scratch->out, sizeof(scratch->out));
 		if (length)
 			send_message(group, out, scratch->out, length);

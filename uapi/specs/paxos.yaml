@@ -724,6 +724,12 @@ attribute-sets:
         doc: >-
           The members that are not known to have the cipher. Without force, group-set
           refuses encrypt while there are any.
+      -
+        name: queue-dropped
+        type: u64
+        doc: >-
+          Time in ms since the counter queue-drops of the network namespace last rose;
+          absent if that counter is 0.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -853,6 +859,18 @@ attribute-sets:
         doc: >-
           The member reports that it cannot use its journal. For example, its disk hangs
           or has failed.
+      -
+        name: no-trains
+        type: flag
+        doc: >-
+          Packets with UDP segmentation do not reach the member, so this node sends it
+          single datagrams.
+      -
+        name: loss
+        type: u32
+        doc: >-
+          Datagrams in 1,000 that were lost to and from the member in the last minute;
+          absent unless this node has seen lasting loss.
   -
     name: entry
     name-prefix: paxos-a-entry-
@@ -1476,6 +1494,7 @@ operations:
             - encrypt-missing
             - encrypt-differs
             - encrypt-unable
+            - queue-dropped
       dump:
         reply: *group-reply
     -
@@ -1651,6 +1670,8 @@ operations:
             - leaves
             - round-trip
             - no-journal
+            - no-trains
+            - loss
       dump:
         request:
           attributes:

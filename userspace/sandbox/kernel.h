@@ -152,6 +152,8 @@ typedef struct {
 #define atomic_dec(a)			(--(a)->counter)
 #define atomic_dec_and_test(a)		(!atomic_dec(a))
 #define atomic_add_unless(a, n, limit)	((a)->counter != (limit) && ((a)->counter += (n), true))
+#define atomic64_read			atomic_read
+#define atomic64_xchg(a, n)		__atomic_exchange_n(&(a)->counter, n, __ATOMIC_RELAXED)
 #define refcount_set			atomic_set
 #define refcount_inc			atomic_inc
 #define refcount_inc_not_zero(a)	atomic_add_unless(a, 1, 0)

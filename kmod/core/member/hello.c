@@ -194,7 +194,9 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	paxos_answer_hello(core, header, msg->hello.nonce, !answers && !known, ob);
 	if (!answers && !known)
 		return PAXOS_REASON_INCARNATION;
-	if (!known) {
+	if (known) {
+		paxos_loss_greeted(&peer->loss, core->now, core->now - peer->heard_at);
+	} else {
 		memset(&peer->replay, 0, sizeof(peer->replay));
 		memset(&peer->order, 0, sizeof(peer->order));
 		paxos_peer_is_new(peer, header);

@@ -50,6 +50,7 @@ enum paxos_event_type {
  * @epoch_id: id of this node's liveness epoch, 0 = this node sends no LIVENESS messages
  * @heard: TICK: status of the other nodes, as their LIVENESS messages show it; may be NULL. The
  *	index is node id - 1, and only the entries for members of the group are filled in.
+ * @trained: TICK: members that were sent a train since the last tick, bit node - 1 for each
  * @queued: see &paxos_flows.queued
  * @message: MESSAGE: header and body. With the datagram's @bytes and @length, the core may hold it,
  *	and then sets @held; see order.c. @held is also set when the datagram comes back.
@@ -108,6 +109,7 @@ struct paxos_event {
 	u64 now;
 	u64 epoch_id;
 	const struct paxos_node_status *heard;
+	u64 trained;
 	const u32 *queued;
 	union {
 		struct {

@@ -6,6 +6,7 @@
  * The core does not know the MTU of a route. It asks for the longest probe, which its caller
  * shortens to fit the route. The answer says how long the probe was.
  */
+#include "offload.h"
 #include "path.h"
 
 /* While full datagrams go to a member, probes follow at this interval, or sooner after a loss. */
@@ -43,6 +44,7 @@ size_t paxos_path_limit(const struct paxos_core *core, u64 nodes)
 /* Values to @nodes were lost, perhaps for their length. Send short datagrams until a new answer. */
 void paxos_path_doubt(struct paxos_core *core, u64 nodes)
 {
+	core->offloads.doubted |= nodes;
 	for (; nodes; nodes &= nodes - 1) {
 		struct paxos_path *path = &core->peer[__ffs64(nodes)].path;
 
@@ -101,6 +103,8 @@ enum paxos_reason paxos_path_receive(struct paxos_core *core, u8 from, const str
 		send_path(ob, paxos_node_bit(from), msg->path.nonce, msg->path.length, true);
 		return PAXOS_REASON_OK;
 	}
+	if (paxos_offload_answered(core, from, msg->path.nonce))
+		return PAXOS_REASON_OK;
 	if (!path->nonce || msg->path.nonce - path->nonce > 1)
 		return PAXOS_REASON_STALE;
 	if (msg->path.nonce == path->nonce)

@@ -4,6 +4,7 @@
 #define _PAXOS_CORE_PEER_TYPES_H
 
 #include "catchup_types.h"
+#include "loss.h"
 #include "membership.h"
 #include "order_types.h"
 #include "retry_types.h"
@@ -264,6 +265,36 @@ struct paxos_path {
 };
 
 /**
+ * struct paxos_offload - the trials of trains to a member, see offload.c
+ * @nonce: nonce of the first probe of the open trial, 0 = none is open
+ * @due_at: time when that trial ends, or from which the next may begin
+ * @pause: the last pause between two trials in ms, 0 = the member gets trains
+ * @answers: one bit for each probe of the trial that was answered
+ * @failures: trials in which only the train was lost, since a train last arrived
+ */
+struct paxos_offload {
+	u64 nonce;
+	u64 due_at;
+	u32 pause;
+	u8 answers;
+	u8 failures;
+};
+
+/**
+ * struct paxos_offloads - sets of members, by what is known of trains to them
+ * @used: it was sent a train since its last trials
+ * @doubted: values to it were lost since then
+ * @on_trial: a trial is open or planned
+ * @broken: trains do not reach it, so the caller of the core must send it single datagrams
+ */
+struct paxos_offloads {
+	u64 used;
+	u64 doubted;
+	u64 on_trial;
+	u64 broken;
+};
+
+/**
  * struct paxos_peer - a configured member, as its latest HELLO describes it
  * @present: the member is configured
  * @heard: this node has accepted at least one of the member's HELLOs as new, see below
@@ -325,6 +356,8 @@ struct paxos_path {
  * @supply: the stream that it pulls from this node
  * @features: what its release can do
  * @path: the longest datagram that reaches it
+ * @offload: whether trains reach it
+ * @loss: datagrams that were lately lost on the way to it and from it
  * @pings: round trip and loss on the way to it, and its cost
  *
  * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
@@ -381,6 +414,8 @@ struct paxos_peer {
 	struct paxos_supply supply;
 	struct paxos_features features;
 	struct paxos_path path;
+	struct paxos_offload offload;
+	struct paxos_loss loss;
 	struct paxos_pings pings;
 };
 

@@ -127,6 +127,8 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	group->why = nl_string(tb[PAXOS_A_GROUP_WHY]);
 	path_decode(tb, &nl->path);
 	nl->misplaced = tb[PAXOS_A_GROUP_MISPLACED];
+	nl->queue_dropped = tb[PAXOS_A_GROUP_QUEUE_DROPPED] ?
+			    nl_u64(tb[PAXOS_A_GROUP_QUEUE_DROPPED]) : UINT64_MAX;
 	nl->encrypt_missing = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_MISSING]);
 	nl->encrypt_differs = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_DIFFERS]);
 	nl->encrypt_unable = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_UNABLE]);

@@ -110,6 +110,7 @@ struct paxosnl {
 	uint32_t unawaited;	/* number of the last request that nl_send_only() sent */
 	struct paxosnl_path path;	/* of the group that was decoded last */
 	bool misplaced;			/* its log has another address for this node */
+	uint64_t queue_dropped;		/* ms since UDP dropped trains here, UINT64_MAX = never */
 	uint64_t encrypt_missing;	/* its attributes of these names */
 	uint64_t encrypt_differs;
 	uint64_t encrypt_unable;
@@ -117,6 +118,8 @@ struct paxosnl {
 	char member_version[32];	/* of the member that was decoded last */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
 	struct paxosnl_member_status member_status;	/* of that member */
+	bool member_no_trains;		/* it gets single datagrams, because trains were lost */
+	uint32_t member_loss;		/* lasting loss on its path in 1,000, 0 = none is known */
 	uint32_t successor;		/* in the leader that was decoded last, 0 = none */
 	uint32_t round_trip;		/* likewise, in ms */
 	struct watch *watch;		/* see watch.h, NULL = none */

@@ -17,7 +17,7 @@ enum finding_kind {
 	IS_NO_SERVICE, IS_SERVICE_ERROR, IS_ENDED_ERROR, IS_UNCHECKED, IS_NO_REPORTS,
 	IS_ADDRESS_GONE, IS_ADDRESS_OLD, IS_KV_DOWN, IS_NO_REAL_TIME, IS_ENCRYPT_DIFFERS,
 	IS_FEW_VOTERS, IS_LINK_DOWN, IS_NO_ROUTE, IS_CONNTRACK_FULL, IS_SEND_DROPPED, IS_ELECTIONS,
-	IS_LEADER_FAR,
+	IS_LEADER_FAR, IS_BROKEN_OFFLOAD, IS_PATH_LOSS, IS_QUEUE_DROPS,
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
@@ -162,6 +162,7 @@ void check_leader(struct health *h);
 
 bool sends_read(const struct health *h, struct sends *s);
 void check_network(struct health *h);
+void check_paths(struct health *h);
 void check_address(struct health *h);
 bool found_address_gone(struct health *h, const struct paxosnl_address *local,
 			const struct paxosnl_path *path);

@@ -98,6 +98,7 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 	}
 	check_with_history(&h);
 	check_drops(&h);
+	check_paths(&h);
 	if (!h.hidden && !h.offline) {
 		check_tcp(&h);
 		check_state(&h);
