@@ -63,6 +63,7 @@ paxos-core := \
 	kmod/core/state/offload.o \
 	kmod/core/state/outbox.o \
 	kmod/core/state/path.o \
+	kmod/core/state/reap.o \
 	kmod/core/state/retry.o \
 	kmod/core/state/share.o \
 	kmod/core/state/state.o \

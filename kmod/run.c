@@ -9,6 +9,7 @@
 
 #include "core/journal/journal.h"
 #include "core/order.h"
+#include "core/state/reap.h"
 #include "group/backlog.h"
 #include "group/group.h"
 #include "group/memory.h"
@@ -100,7 +101,8 @@ void paxos_run_plan_write(struct paxos_group *group)
 /* Returns &step_result.fuller. */
 static bool update_eighth(struct paxos_group *group)
 {
-	const u64 last = group->pool.used - !!group->pool.used, size = group->log_size / 8;
+	const u64 used = paxos_reap_used(&group->core.log);
+	const u64 last = used - !!used, size = group->log_size / 8;
 	const u64 before = group->eighth;
 
 	if (last - before < size)

@@ -11,6 +11,7 @@
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
 
+#include "core/state/reap.h"
 #include "group.h"
 #include "memory.h"
 #include "slab.h"
@@ -155,6 +156,23 @@ void paxos_memory_top_up(struct paxos_group *group)
 	set_active_memcg(old);
 }
 
+/* Free some trimmed pages for a request that needs their room. Returns false if there are none. */
+static bool free_trimmed(struct paxos_group *group)
+{
+	struct paxos_log *log = &group->core.log;
+	bool found;
+
+	spin_lock_bh(&group->lock);
+	found = !group->dead && !group->offline && paxos_log_is_trimmed(log);
+	if (found) {
+		paxos_log_reap(log, PAXOS_REAP_PAGES);
+		paxos_pool_drain(&group->pool);
+	}
+	spin_unlock_bh(&group->lock);
+	cond_resched();
+	return found;
+}
+
 static u32 alloc_values(struct paxos_group *group, u8 kind, const u32 *length, u32 n,
 			struct paxos_value **value, bool *full)
 {
@@ -203,7 +221,7 @@ int paxos_group_values(struct paxos_group *group, u8 kind, const u32 *length, u3
 		got += more;
 		if (got == n)
 			return 0;
-	} while (more);
+	} while (more || free_trimmed(group));
 	while (got)
 		paxos_value_put(value[--got]);
 	if (READ_ONCE(group->dead)) {
@@ -280,6 +298,8 @@ static int shrink_log(struct paxos_group *group, u64 log_size, struct netlink_ex
 	struct paxos_chunk *chunks = NULL;
 	u64 old = pool->limit, used;
 
+	while (free_trimmed(group))
+		;
 	do {
 		spin_lock_bh(&group->lock);
 		paxos_pool_drain(pool);

@@ -2,6 +2,7 @@
 /* Tests of paxos_step(): checks of the sender, requests of the operator, and deadlines. */
 
 #include "cluster.h"
+#include "core/state/reap.h"
 
 struct bed {
 	struct cluster_node *node;
@@ -601,6 +602,67 @@ static void trimmed_pages_are_freed_in_several_steps(struct kunit *test)
 	KUNIT_EXPECT_LT(test, node->pool.used, used / 10);
 }
 
+/* Make a node that has just trimmed 3,200 of 4,000 equal values. */
+static struct cluster_node *new_trimmed_node(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+
+	decide(node, 4000);
+	trim(node, 3200, true);
+	return node;
+}
+
+static void commits_after_a_trim_free_as_much_as_they_take(struct kunit *test)
+{
+	struct cluster_node *node = new_trimmed_node(test);
+	const u64 used = node->pool.used;
+
+	decide(node, 4000 + 10 * PAXOS_SLOTS_PER_PAGE);
+	KUNIT_EXPECT_EQ(test, node->core.log.tail, 10);
+	KUNIT_EXPECT_EQ(test, node->pool.used, used);
+}
+
+static void tick_frees_one_page_unless_idle_or_nearly_full(struct kunit *test)
+{
+	struct cluster_node *node = new_trimmed_node(test);
+	const struct paxos_log *log = &node->core.log;
+
+	cluster_tick(node, 1);
+	KUNIT_EXPECT_EQ(test, log->tail, 1);
+	cluster_tick(node, 2);
+	KUNIT_EXPECT_EQ(test, log->tail, 1 + PAXOS_REAP_PAGES);
+	decide(node, 4001);
+	KUNIT_EXPECT_EQ(test, log->tail, 2 + PAXOS_REAP_PAGES);
+	node->pool.limit = node->pool.used;
+	node->starved = true;
+	cluster_tick(node, 3);
+	KUNIT_EXPECT_EQ(test, log->tail, 2 + 2 * PAXOS_REAP_PAGES);
+}
+
+static void full_pool_gets_its_reserve_from_trimmed_pages(struct kunit *test)
+{
+	struct cluster_node *node = new_trimmed_node(test);
+
+	node->starved = true;
+	while (paxos_pool_reclaim(&node->pool, PAXOS_CHUNK_PAGE))
+		;
+	node->pool.limit = node->pool.given;
+	trim(node, 3200, true);
+	KUNIT_EXPECT_EQ(test, node->core.log.tail, PAXOS_REAP_PAGES);
+	decide(node, 7000);
+}
+
+static void trimmed_pages_do_not_count_as_used(struct kunit *test)
+{
+	struct cluster_node *node = new_trimmed_node(test);
+	const u64 told = paxos_reap_used(&node->core.log);
+
+	KUNIT_EXPECT_LT(test, told, node->pool.used / 4);
+	while (paxos_log_is_trimmed(&node->core.log))
+		cluster_tick(node, node->core.now + 1);
+	KUNIT_EXPECT_EQ(test, told, node->pool.used);
+}
+
 static void random_messages_never_lower_the_prefix(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -713,6 +775,10 @@ static struct kunit_case step_cases[] = {
 	KUNIT_CASE(number_of_the_durable_record_never_falls),
 	KUNIT_CASE(step_returns_what_its_caller_has_to_do),
 	KUNIT_CASE(trimmed_pages_are_freed_in_several_steps),
+	KUNIT_CASE(commits_after_a_trim_free_as_much_as_they_take),
+	KUNIT_CASE(tick_frees_one_page_unless_idle_or_nearly_full),
+	KUNIT_CASE(full_pool_gets_its_reserve_from_trimmed_pages),
+	KUNIT_CASE(trimmed_pages_do_not_count_as_used),
 	KUNIT_CASE(released_value_is_reclaimed_by_the_next_step),
 	KUNIT_CASE(random_messages_never_lower_the_prefix),
 	{}

@@ -289,7 +289,6 @@ static void slot_release(struct paxos_slot *slot)
 	paxos_value_put(slot->vval);
 	paxos_value_put(slot->chosen);
 	paxos_value_put(slot->reassembly.value);
-	memset(slot, 0, sizeof(*slot));
 }
 
 /*
@@ -302,9 +301,12 @@ static void release_beside(struct paxos_log *log)
 	u64 page = paxos_log_page(log->trim + 1), instance = page * PAXOS_SLOTS_PER_PAGE + 1;
 	struct paxos_slot *slot = *paxos_log_page_entry(log, page);
 
-	for (; slot && instance <= log->trim; instance++, slot++)
-		if (slot->instance == instance)
-			slot_release(slot);
+	for (; slot && instance <= log->trim; instance++, slot++) {
+		if (slot->instance != instance)
+			continue;
+		slot_release(slot);
+		memset(slot, 0, sizeof(*slot));
+	}
 }
 
 /**
@@ -325,6 +327,7 @@ void paxos_log_trim(struct paxos_log *log, u64 to)
 		return;
 	log->trim_hash = slot->hash;
 	log->trim = to;
+	log->ceiling = log->pool->used;
 	release_beside(log);
 }
 
@@ -358,6 +361,7 @@ void paxos_log_skip(struct paxos_log *log, u64 to, u64 hash)
 			log->open_bytes += paxos_log_slot_bytes(slot);
 	}
 	log->top = max(log->top, to);
+	log->ceiling = log->pool->used;
 	release_beside(log);
 }
 
@@ -368,6 +372,11 @@ static void page_release(struct paxos_log *log, u64 page)
 
 	if (!*entry)
 		return;
+	/* Without this, each atomic operation would wait for its own cache miss. */
+	for (i = 0; i < PAXOS_SLOTS_PER_PAGE; i++) {
+		__builtin_prefetch((*entry)[i].chosen, 1);
+		__builtin_prefetch(&(*entry)[i].reassembly);
+	}
 	for (i = 0; i < PAXOS_SLOTS_PER_PAGE; i++)
 		slot_release(&(*entry)[i]);
 	paxos_pool_put(log->pool, PAXOS_CHUNK_PAGE, *entry);

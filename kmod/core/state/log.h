@@ -106,6 +106,8 @@ struct paxos_slot {
  * @open_bytes: present total size of these values in bytes
  * @tail: lowest page that may still be in the ring
  * @head: one above the highest page that ever was in the ring
+ * @ceiling: steps free trimmed pages while the pool uses more bytes than this, see reap.c
+ * @top_at_tick: @top at the last tick that has freed pages
  * @trim: trim point: instances up to here are deleted
  * @trim_hash: running hash at @trim
  * @prefix: decided prefix: the values of all instances up to here are chosen and known
@@ -130,6 +132,8 @@ struct paxos_log {
 	u64 open_bytes;
 	u64 tail;
 	u64 head;
+	u64 ceiling;
+	u64 top_at_tick;
 	u64 trim;
 	u64 trim_hash;
 	u64 prefix;

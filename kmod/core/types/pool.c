@@ -184,6 +184,17 @@ bool paxos_pool_is_low(const struct paxos_pool *pool)
 	return false;
 }
 
+/* Is some class low, while the limit lets the owner add no chunk to it? */
+bool paxos_pool_is_cramped(const struct paxos_pool *pool)
+{
+	enum paxos_chunk_class c;
+
+	for (c = 0; c < PAXOS_CHUNK_CLASSES; c++)
+		if (pool->n_free[c] < pool->reserve[c] / 2 && paxos_pool_is_full(pool, c))
+			return true;
+	return false;
+}
+
 /*
  * Returns true if the pool has reached its limit, one class is low, and another class has spare
  * chunks. The worker can then take the spare chunks back, which makes room for chunks of the low
@@ -191,16 +202,12 @@ bool paxos_pool_is_low(const struct paxos_pool *pool)
  */
 static bool is_lopsided(const struct paxos_pool *pool)
 {
-	bool lacking = false, spare = false;
 	enum paxos_chunk_class c;
 
-	for (c = 0; c < PAXOS_CHUNK_CLASSES; c++) {
-		if (pool->n_free[c] < pool->reserve[c] / 2 && paxos_pool_is_full(pool, c))
-			lacking = true;
+	for (c = 0; c < PAXOS_CHUNK_CLASSES; c++)
 		if (paxos_pool_spares(pool, c))
-			spare = true;
-	}
-	return lacking && spare;
+			return paxos_pool_is_cramped(pool);
+	return false;
 }
 
 /**

@@ -131,6 +131,7 @@ void paxos_pool_set_window(struct paxos_pool *pool, u32 window);
 u32 paxos_pool_wants(const struct paxos_pool *pool, enum paxos_chunk_class class);
 u32 paxos_pool_spares(const struct paxos_pool *pool, enum paxos_chunk_class class);
 bool paxos_pool_is_low(const struct paxos_pool *pool);
+bool paxos_pool_is_cramped(const struct paxos_pool *pool);
 bool paxos_pool_wants_worker(const struct paxos_pool *pool);
 bool paxos_pool_is_full(const struct paxos_pool *pool, enum paxos_chunk_class class);
 void paxos_pool_give(struct paxos_pool *pool, enum paxos_chunk_class class, void *chunk);
