@@ -131,6 +131,7 @@ paxos-kernel := \
 	kmod/output/complete.o \
 	kmod/output/disk.o \
 	kmod/output/nlmsg.o \
+	kmod/output/nlpages.o \
 	kmod/output/notify.o \
 	kmod/output/remote.o \
 	kmod/output/send.o \

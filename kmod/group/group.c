@@ -152,7 +152,7 @@ static void group_free(struct paxos_group *group)
 	mem_cgroup_put(group->memcg);
 	kfree(group->key_file);
 	kfree(group->journal_file);
-	kfree_sensitive(group);
+	kvfree_sensitive(group, sizeof(*group));
 	paxos_wipe_cpus();
 }
 

@@ -305,6 +305,13 @@ void *paxos_nl_reply_begin(struct sk_buff **reply, size_t size, struct genl_info
 	return head;
 }
 
+/* Like genlmsg_end(), which does not count the pages from paxos_nlpages_put(). */
+void paxos_nl_message_end(struct sk_buff *skb, void *head)
+{
+	genlmsg_end(skb, head);
+	nlmsg_hdr(skb)->nlmsg_len += skb->data_len;
+}
+
 /**
  * paxos_nl_reply_end - send the reply to a request, or drop it
  * @reply: the reply
@@ -320,7 +327,7 @@ int paxos_nl_reply_end(struct sk_buff *reply, void *head, int error, struct genl
 		nlmsg_free(reply);
 		return error;
 	}
-	genlmsg_end(reply, head);
+	paxos_nl_message_end(reply, head);
 	return genlmsg_reply(reply, info);
 }
 

@@ -61,6 +61,7 @@ int paxos_nl_get_addr(struct genl_info *info, int ipv4, int ipv6, int port,
 int paxos_nl_check_value(struct genl_info *info, const struct nlattr *bytes);
 
 void *paxos_nl_reply_begin(struct sk_buff **reply, size_t size, struct genl_info *info, u8 cmd);
+void paxos_nl_message_end(struct sk_buff *skb, void *head);
 int paxos_nl_reply_end(struct sk_buff *reply, void *head, int error, struct genl_info *info);
 int paxos_nl_reply(struct genl_info *info, size_t size, u8 cmd,
 		   int (*fill)(struct sk_buff *reply, struct paxos_group *group));

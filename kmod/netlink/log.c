@@ -10,6 +10,7 @@
 #include "group/group.h"
 #include "netlink_gen.h"
 #include "output/nlmsg.h"
+#include "output/nlpages.h"
 
 /* A copy of an entry, made under the group's lock. The copy holds a reference to @value. */
 struct entry {
@@ -40,12 +41,13 @@ static void find_entry(struct paxos_group *group, u64 instance, struct entry *en
 	spin_unlock_bh(&group->lock);
 }
 
-static int put_value(struct sk_buff *skb, struct paxos_value *value)
+/* Only the first message of an skb may exceed it, because programs have no longer buffers. */
+static int put_value(struct sk_buff *skb, struct paxos_value *value, bool first)
 {
 	struct nlattr *attr = nla_reserve(skb, PAXOS_A_ENTRY_VALUE, value->length);
 
 	if (!attr)
-		return -EMSGSIZE;
+		return first ? paxos_nlpages_put(skb, PAXOS_A_ENTRY_VALUE, value) : -EMSGSIZE;
 	paxos_value_read(value, 0, nla_data(attr), value->length);
 	return 0;
 }
@@ -68,6 +70,7 @@ static int put_previous(struct sk_buff *skb, const struct paxos_group *group, u6
 static int put_entry(struct sk_buff *skb, const struct paxos_group *group,
 		     const struct entry *entry, u64 trimmed)
 {
+	const bool first = skb->len == NLMSG_LENGTH(GENL_HDRLEN);
 	struct paxos_value *value = entry->value;
 
 	if (paxos_nlmsg_put_group(skb, group) ||
@@ -82,10 +85,9 @@ static int put_entry(struct sk_buff *skb, const struct paxos_group *group,
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_ENTRY_DIGEST, value->id.digest) ||
 	    nla_put_u32(skb, PAXOS_A_ENTRY_KIND, value->kind) ||
 	    nla_put_u32(skb, PAXOS_A_ENTRY_LENGTH, value->length) ||
-	    ((value->length || value->kind == PAXOS_KIND_VALUE) && put_value(skb, value)) ||
 	    paxos_nlmsg_put_u64(skb, PAXOS_A_ENTRY_HASH, entry->hash))
 		return -EMSGSIZE;
-	return 0;
+	return value->length || value->kind == PAXOS_KIND_VALUE ? put_value(skb, value, first) : 0;
 }
 
 static int reply_entry(struct paxos_group *group, u64 number, struct genl_info *info)
@@ -94,6 +96,7 @@ static int reply_entry(struct paxos_group *group, u64 number, struct genl_info *
 	struct entry entry;
 	u64 instance;
 	bool skipped;
+	size_t size;
 	void *head;
 	int error;
 
@@ -124,8 +127,8 @@ static int reply_entry(struct paxos_group *group, u64 number, struct genl_info *
 				    "instance %llu is not known to be decided", number);
 		return -ENODATA;
 	}
-	head = paxos_nl_reply_begin(&reply, PAXOS_NL_MESSAGE_SIZE + entry.value->length, info,
-				    PAXOS_CMD_ENTRY_GET);
+	size = PAXOS_NL_MESSAGE_SIZE + paxos_nlpages_linear(entry.value->length);
+	head = paxos_nl_reply_begin(&reply, size, info, PAXOS_CMD_ENTRY_GET);
 	error = PTR_ERR_OR_ZERO(head);
 	if (!error)
 		error = paxos_nl_reply_end(reply, head, put_entry(reply, group, &entry, 0), info);
@@ -156,16 +159,6 @@ static u64 incarnation_of(const struct paxos_group *group)
 }
 
 /*
- * Only sets the buffer size of the dump. The request is checked later, in the first call of
- * dumpit(), because Linux 6.1 drops the text of an error that start() returns.
- */
-int paxos_nl_entry_get_start(struct netlink_callback *cb)
-{
-	cb->min_dump_alloc = NLMSG_ALIGN(PAXOS_NL_MESSAGE_SIZE + PAXOS_VALUE_MAX);
-	return 0;
-}
-
-/*
  * Returns the kernel's instance at which a dump of the entries @from to @upto ends. @from and @upto
  * are instance numbers as programs see them.
  *
@@ -182,6 +175,7 @@ static u64 find_last(const struct paxos_group *group, u64 from, u64 upto)
 	return first + (upto - from);
 }
 
+/* This is no start() of the dump, because Linux 6.1 drops the text of its errors. */
 static int dump_entries_begin(struct netlink_callback *cb, struct paxos_net *home)
 {
 	struct nlattr **attrs = paxos_genl_dump_attrs(cb);
@@ -229,8 +223,8 @@ static int dump_entry(struct sk_buff *skb, struct netlink_callback *cb, struct p
 	struct paxos_nl_cursor *c = paxos_nl_cursor(cb);
 	u64 instance = c->instance, trimmed = 0;
 	struct entry entry;
-	int error = 0;
 	void *head;
+	int error;
 
 	find_entry(group, instance, &entry);
 	while (instance <= entry.trim) {
@@ -243,15 +237,12 @@ static int dump_entry(struct sk_buff *skb, struct netlink_callback *cb, struct p
 	if (!trimmed && !entry.value)
 		return paxos_nl_refuse(cb->extack, -ENOENT, NULL, "the group was deleted");
 	head = paxos_nl_dump_message(skb, cb, PAXOS_CMD_ENTRY_GET);
-	if (head)
-		error = put_entry(skb, group, &entry, trimmed);
-	if (!head || error) {
-		if (head)
-			genlmsg_cancel(skb, head);
-		error = -EMSGSIZE;
-	} else {
-		genlmsg_end(skb, head);
+	error = head ? put_entry(skb, group, &entry, trimmed) : -EMSGSIZE;
+	if (!error) {
+		paxos_nl_message_end(skb, head);
 		c->instance = instance + !!entry.value;
+	} else if (head) {
+		genlmsg_cancel(skb, head);
 	}
 	paxos_value_put(entry.value);
 	return error;

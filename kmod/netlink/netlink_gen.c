@@ -413,7 +413,6 @@ const struct genl_ops paxos_nl_ops[36] = {
 	{
 		.cmd		= PAXOS_CMD_ENTRY_GET,
 		.doit		= paxos_nl_entry_get_doit,
-		.start		= paxos_nl_entry_get_start,
 		.dumpit		= paxos_nl_entry_get_dumpit,
 		.policy		= paxos_entry_get_nl_policy,
 		.maxattr	= PAXOS_A_ENTRY_UPTO,

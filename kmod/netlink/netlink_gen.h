@@ -29,7 +29,6 @@ int paxos_nl_member_new_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_member_set_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_member_del_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_entry_get_doit(struct sk_buff *skb, struct genl_info *info);
-int paxos_nl_entry_get_start(struct netlink_callback *cb);
 int paxos_nl_entry_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
 int paxos_nl_ballot_get_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_ballot_prepare_doit(struct sk_buff *skb, struct genl_info *info);

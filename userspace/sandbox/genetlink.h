@@ -14,6 +14,7 @@ struct sk_buff {
 	struct sock *sk;
 	int passed;
 	u32 len;
+	u32 data_len;
 	u32 size;
 	u8 data[] __attribute__((aligned(8)));
 };
@@ -159,6 +160,7 @@ void *genlmsg_put(struct sk_buff *skb, u32 port, u32 sequence, const struct genl
 
 #define nlmsg_of(head)		((struct nlmsghdr *)(head) - 1)
 #define nlmsg_free		free
+#define nlmsg_hdr(skb)		((struct nlmsghdr *)(skb)->data)
 #define genlmsg_new(size, gfp)	skb_new(NLMSG_SPACE(GENL_HDRLEN + (size)))
 #define genlmsg_data(head)	((void *)((char *)(head) + GENL_HDRLEN))
 #define genlmsg_len(head)	((int)(nlmsg_of(head)->nlmsg_len - NLMSG_LENGTH(GENL_HDRLEN)))

@@ -3,11 +3,12 @@
 #include <unistd.h>
 
 #include "control/owner.h"
+#include "netlink/family.h"
 #include "output/nlmsg.h"
 #include "sandbox.h"
 
 #define REQUEST_MAX	(2 * PAXOS_VALUE_MAX)
-#define DUMP_PART	32768
+#define DUMP_PART	(PAXOS_NL_MESSAGE_SIZE + PAXOS_VALUE_MAX)
 #define QUEUE_MAX	(2 * SZ_1M)	/* bytes above which events are dropped */
 
 /* A request, which lasts while it is dumped. */

@@ -158,6 +158,10 @@ RETURN(0, int, paxos_peer_settle, struct paxos_group *group)
 IGNORE(paxos_peer_detach, struct paxos_group *group)
 IGNORE(paxos_peer_forget, struct paxos_group *group)
 
+/* Each message here is linear, and has room for its value. */
+RETURN(length, u32, paxos_nlpages_linear, u32 length)
+RETURN(-EMSGSIZE, int, paxos_nlpages_put, struct sk_buff *skb, int type, struct paxos_value *value)
+
 /* Only the requests that handle.c refuses call these. */
 IGNORE(paxos_peer_relink, struct paxos_group *group)
 IGNORE(paxos_peer_set_marks, struct paxos_group *group, const struct paxos_marks *marks)

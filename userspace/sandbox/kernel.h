@@ -185,12 +185,14 @@ struct u64_stats_sync {};
 #define __GFP_RETRY_MAYFAIL		0
 #define kzalloc(size, gfp)		calloc(1, size)
 #define kmalloc(size, gfp)		malloc(size)
+#define kvzalloc			kzalloc
 #define kvcalloc(n, size, gfp)		calloc(n, size)
 #define kstrdup(text, gfp)		strdup(text)
 #define alloc_percpu_gfp(type, gfp)	calloc(1, sizeof(type))
 #define kfree				free
 #define kvfree				free
 #define kfree_sensitive			free
+#define kvfree_sensitive(p, size)	free(p)
 #define free_percpu			free
 #define kfree_rcu(p, field)		free(p)
 #define get_mem_cgroup_from_mm(mm)	NULL
