@@ -10,6 +10,7 @@
 #include "scratch.h"
 
 DEFINE_PER_CPU(struct paxos_scratch *, paxos_scratches);
+DEFINE_PER_CPU(bool, paxos_scratch_used);
 
 #ifdef CONFIG_PREEMPT_RT
 /**
@@ -32,7 +33,7 @@ static DEFINE_PER_CPU(struct scratch_lock, locks) = {
  * paxos_scratch_lock - keep other tasks off this CPU's scratch memory
  *
  * With PREEMPT_RT another task may run on this CPU while bottom halves are off. Without PREEMPT_RT
- * that cannot happen, so this function is then empty.
+ * that cannot happen, so this function then only marks the memory as used.
  *
  * The lock is recursive, for two reasons. First, the timer holds the lock while it calls
  * paxos_group_step(), and that function takes the lock again. Second, a task holds the lock while
@@ -54,6 +55,7 @@ void paxos_scratch_lock(void)
 		__acquire(&locks);
 	}
 	here->depth++;
+	this_cpu_write(paxos_scratch_used, true);
 }
 
 /**
@@ -89,6 +91,7 @@ void paxos_scratch_wipe(unsigned int cpu)
 	if (scratch->page.page)
 		put_page(scratch->page.page);
 	memzero_explicit(scratch, sizeof(*scratch));
+	WRITE_ONCE(per_cpu(paxos_scratch_used, cpu), false);
 }
 
 /**

@@ -35,7 +35,10 @@ static void wipe_here(struct work_struct *work)
 }
 
 /**
- * paxos_wipe_cpus - let each CPU clear its memory
+ * paxos_wipe_cpus - let each CPU that has used its memory clear it
+ *
+ * The other CPUs are left alone, because they may be isolated. A freed group has run its last step
+ * before a grace period or before its last reference was dropped, so its marks are visible here.
  *
  * Context: process. Does not wait, because a real-time program may keep a worker from its CPU.
  */
@@ -45,7 +48,8 @@ void paxos_wipe_cpus(void)
 
 	cpus_read_lock();
 	for_each_online_cpu(cpu)
-		queue_work_on(cpu, system_highpri_wq, per_cpu_ptr(&wipes, cpu));
+		if (data_race(per_cpu(paxos_scratch_used, cpu)))
+			queue_work_on(cpu, system_highpri_wq, per_cpu_ptr(&wipes, cpu));
 	cpus_read_unlock();
 }
 

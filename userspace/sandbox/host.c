@@ -17,6 +17,7 @@
 #include "sandbox.h"
 
 struct paxos_scratch *paxos_scratches;
+bool paxos_scratch_used;
 
 struct paxos_net *paxos_net(const struct net *net)
 {

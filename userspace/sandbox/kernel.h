@@ -176,6 +176,7 @@ struct u64_stats_sync {};
 #define per_cpu_ptr(p, cpu)		(p)
 #define this_cpu_ptr(p)			(p)
 #define this_cpu_read(x)		(x)
+#define this_cpu_write(x, value)	((x) = (value))
 
 /* Memory */
 
