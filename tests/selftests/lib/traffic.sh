@@ -39,6 +39,31 @@ fragments() {
 		awk '{ sum += $2 } END { print sum + 0 }'
 }
 
+# drop_trains NODE ingress|egress: the bridge drops packets of 2 KiB or more from or to this node
+drop_trains() {
+	tc -n br -batch - <<-EOF
+		qdisc add dev p$1 clsact
+		filter add dev p$1 $2 prio 1 protocol ip u32 match u16 0 0xf800 at 2 action ok
+		filter add dev p$1 $2 prio 2 protocol ip u32 match ip protocol 17 0xff action drop
+		filter add dev p$1 $2 prio 3 protocol ipv6 u32 match u16 0 0xf800 at 4 action ok
+		filter add dev p$1 $2 prio 4 protocol ipv6 u32 match ip6 protocol 17 0xff action drop
+	EOF
+}
+
+# An unread socket holds more memory than UDP may then use.
+exhaust_udp_memory() {
+	ip netns exec n3 python3 -c 'if True:
+		import signal, socket
+		sockets = [socket.socket(type=socket.SOCK_DGRAM) for _ in range(100)]
+		for one in sockets:
+			one.bind(("127.0.0.1", 0))
+			one.sendto(bytes(60000), one.getsockname())
+		print("full", flush=True)
+		signal.pause()' >"$work/unread" &
+	wait_for 30 grep -q full "$work/unread"
+	echo 1 1 1 >/proc/sys/net/ipv4/udp_mem
+}
+
 # same_hash NODE...: these nodes have decided the same values as node 1
 same_hash() {
 	local want i
