@@ -476,7 +476,7 @@ attribute-sets:
       -
         name: log-used
         type: u64
-        doc: Number of bytes of memory that the log uses.
+        doc: Number of bytes of memory that the log uses; an estimate just after a trim.
       -
         name: why
         type: string
