@@ -12,7 +12,7 @@
  * barred	The same with delay, but the seed gives the others a reason not to take over.
  * chased	The delay follows the lead. Moves become rarer.
  * gaps		All links are silent for 0.1 s, every two seconds. No node loses its leader.
- * regions	Five voters in three regions. The seed selects the program's host, and 1 is the first
+ * regions	Five voters in three regions. The seed selects the program's host; 1 is the first
  *		leader. The lead leaves its region only if the program runs elsewhere.
  * resigns	One voter gets 100 ms, and the leader resigns every 3 s. That voter never leads.
  * flaps	The best placed voter is cut off for a second, with the seed as the period in

@@ -8,8 +8,8 @@
  * keep the entries after that state: this node by a lock, and the source for as long as the
  * connection stays open. P22
  */
-#include <assert.h>
 #include <errno.h>
+#include <stdlib.h>
 #include <sys/param.h>
 
 #include "application.h"
@@ -61,7 +61,7 @@
 
 #define TO(phase)	(1u << PHASE_##phase)
 
-static inline bool may_follow(enum rebuild_phase from, enum rebuild_phase to)
+static bool may_follow(enum rebuild_phase from, enum rebuild_phase to)
 {
 	static const unsigned int transitions[PHASES] = {
 		[PHASE_IDLE]		= TO(PASSED) | TO(WAITING) | TO(PAUSED),
@@ -83,7 +83,8 @@ static void enter(struct rebuild *r, enum rebuild_phase phase)
 {
 	const bool source_helps = phase > PHASE_ASKING;
 
-	assert(may_follow(r->status.phase, phase));
+	if (!may_follow(r->status.phase, phase))
+		abort();
 	/* An obstacle shows until a member helps, and that of a pause ends with it. */
 	if (source_helps || r->status.phase == PHASE_PAUSED)
 		r->status = (struct rebuild_status){ .node = r->attempt.source };

@@ -161,7 +161,7 @@ struct rebuild_pause {
 	bool ends_with_work;	/* the application hung in a save or a load when the pause began */
 };
 
-/* What the plans of the last trims have shown. */
+/* The results of the last plans for a trim. */
 struct rebuild_trims {
 	uint64_t helped;	/* see &trim_plan.helped */
 	uint64_t waits_since;	/* since when the trim has waited for the members */
