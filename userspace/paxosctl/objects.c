@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "backup/backup.h"
+#include "bench/bench.h"
 #include "cluster/cluster.h"
 #include "group/group.h"
 #include "lock/lock.h"
@@ -51,7 +52,7 @@ static const struct object {
 	{ "snapshot", do_snapshot, "save and install snapshots, which replace trimmed entries" },
 	{ "backup", do_backup, "save a group into one file, verify that file, restore the group" },
 	{ "stats", do_stats, "show counters of datagrams and of decisions" },
-	{ "bench", do_bench, "measure how many values a group decides, and how fast" },
+	{ "bench", do_bench, "measure how fast a group is, and where the time goes" },
 	{ "metrics", do_metrics, "print metrics for Prometheus, or serve them" },
 	{ "monitor", do_monitor, "print events as they happen" },
 	{ "service", do_service, "run all groups of this host, and store their configuration" },

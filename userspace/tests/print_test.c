@@ -4,10 +4,9 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
-#include "log/log.h"
 #include "tap.h"
+#include "util/paxosctl.h"
 
 static char *output;
 static size_t output_size;
@@ -231,24 +230,6 @@ static void json_numbers(void)
 			  "{\"a\":9223372036854775807,\"b\":\"18446744073709551615\"}\n"));
 }
 
-static void percentiles_are_at_most_one_percent_too_high(void)
-{
-	static struct latencies l;
-	uint64_t i;
-
-	check(!latencies_percentile(&l, 50));
-	for (i = 1; i <= 200; i++)
-		latencies_add(&l, i);
-	check(latencies_percentile(&l, 50) == 100 && latencies_percentile(&l, 99) == 198);
-	for (i = 201; i <= 100000; i++)
-		latencies_add(&l, i);
-	for (i = 1; i <= 100; i++)
-		check(latencies_percentile(&l, (unsigned int)i) >= i * 1000 &&
-		      latencies_percentile(&l, (unsigned int)i) <= MIN(i * 1010, 100000));
-	latencies_add(&l, UINT64_MAX);
-	check(latencies_percentile(&l, 100) == UINT64_MAX && l.max == UINT64_MAX);
-}
-
 int main(void)
 {
 	run(escapes);
@@ -262,6 +243,5 @@ int main(void)
 	run(json_pretty);
 	run(json_is_complete_after_an_error);
 	run(json_numbers);
-	run(percentiles_are_at_most_one_percent_too_high);
 	return finish();
 }

@@ -9,29 +9,6 @@
 
 int do_propose(struct ctl *ctl, int argc, char **argv);
 
-/* bench.c */
-
-int do_bench(struct ctl *ctl, int argc, char **argv);
-
-/* latency.c */
-
-#define LATENCY_STEPS	128	/* buckets for each power of two */
-
-/**
- * struct latencies - a histogram of times
- * @count: number of times
- * @max: the longest
- * @bucket: number of times in each range, see latency.c
- */
-struct latencies {
-	uint64_t count;
-	uint64_t max;
-	uint64_t bucket[58 * LATENCY_STEPS];
-};
-
-void latencies_add(struct latencies *l, uint64_t time);
-uint64_t latencies_percentile(const struct latencies *l, unsigned int percent);
-
 /* position.c */
 
 struct position_field {

@@ -120,7 +120,7 @@ int ctl_check_sandbox(void)
 {
 	static const char * const works[][2] = {
 		{ "log" }, { "lock" }, { "election" }, { "snapshot" },
-		{ "propose" }, { "group", "health" }, { "leader", "show" },
+		{ "propose" }, { "bench" }, { "group", "health" }, { "leader", "show" },
 	};
 	size_t i;
 

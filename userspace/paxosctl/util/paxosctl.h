@@ -333,6 +333,7 @@ struct versions {
 };
 
 void versions_find_files(struct versions *v, const char *root);
+void versions_read_loaded(struct versions *v, const char *root);
 void versions_read(struct versions *v, const char *root);
 bool versions_outdated(const struct versions *v);
 void versions_print(struct print *p, const struct versions *v);

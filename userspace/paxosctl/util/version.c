@@ -23,7 +23,7 @@ static void version_set(char version[VERSION_MAX], const char *text)
 	snprintf(version, VERSION_MAX, "%.*s", length ? : VERSION_MAX, length ? text : UNNUMBERED);
 }
 
-static void versions_read_loaded(struct versions *v, const char *root)
+void versions_read_loaded(struct versions *v, const char *root)
 {
 	char path[PATH_MAX], text[VERSION_MAX] = "";
 	FILE *file;

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Where the time of a run has gone. All times are in microseconds. */
+#ifndef PAXOSCTL_EXPLAIN_H
+#define PAXOSCTL_EXPLAIN_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <linux/paxos.h>
+
+#define UNMEASURED	UINT64_MAX
+
+#define RELEASE(major, minor)	(1000u * (major) + (minor))
+
+/* Another voter, as this host sees it. */
+struct voter_figures {
+	bool votes;
+	bool trip_is_old;	/* the module has hardly measured @trip during the run */
+	bool no_journal;
+	uint64_t trip;		/* the round trip from this host, or UNMEASURED */
+	uint64_t last_write;	/* to its journal, exact to a millisecond, or UNMEASURED */
+};
+
+/* What is known of a run. */
+struct figures {
+	/* The bench measures these itself. */
+	bool reads;
+	uint64_t requests;	/* at least 1 */
+	uint64_t time;		/* the length of the run */
+	uint64_t fastest;
+	uint64_t mean;
+	uint64_t median;
+	uint64_t p99;
+	uint64_t queued;	/* the mean wait of a due request for room */
+	uint64_t held;		/* the part of @queued in which the module had no room */
+	uint64_t late;		/* the mean further wait until the bench has made the request */
+
+	/* The group at the end of the run. */
+	uint32_t node;
+	uint32_t leader;	/* 0 = none */
+	uint32_t quorum;	/* voters that must answer a request */
+	uint32_t release;	/* the older of this host's module and the leader's */
+	bool learner;
+	bool votes;
+	bool fast;		/* fast rounds have decided most values */
+	bool sandbox;
+	struct voter_figures voter[PAXOS_NODE_MAX];	/* node N has the index N - 1 */
+
+	/* Each of these may be UNMEASURED. */
+	uint64_t commits;	/* values of all programs at this host */
+	uint64_t commit;	/* their mean time in the module */
+	uint64_t flush;		/* the mean write to this host's journal, 0 = it has none */
+	uint64_t flushing;	/* the sum of these writes */
+	uint64_t cpu_wait;	/* the sum of the times that the bench has waited for a CPU */
+	uint64_t repairs;
+	uint64_t elections;
+};
+
+/* The round trip and the flush that no request can avoid. Each may be UNMEASURED. */
+struct floor {
+	uint64_t trip;
+	uint64_t flush;
+	uint32_t trip_to;	/* a node */
+	uint32_t flush_at;	/* a node */
+	bool goes_on;		/* the leader then needs a round trip that this host cannot see */
+};
+
+enum part { PART_NETWORK, PART_DISK, PART_MODULE, PART_WAKING, PART_QUEUE, PARTS };
+
+/* The known parts and @rest add up to the mean. */
+struct division {
+	struct floor floor;
+	uint64_t part[PARTS];	/* or UNMEASURED */
+	uint64_t rest;		/* the sum of the UNMEASURED parts */
+};
+
+enum bench_verdict {
+	VERDICT_NONE,
+	VERDICT_NETWORK,
+	VERDICT_DISK,
+	VERDICT_LOSS,
+	VERDICT_ELECTION,
+	VERDICT_LOAD,
+	VERDICT_MODULE,
+	VERDICT_BUSY_HOST,
+	VERDICT_WAKING,
+	VERDICT_QUEUE,
+	VERDICT_SANDBOX,
+	VERDICT_NOT_KNOWN,
+};
+
+static inline uint64_t measured_or_0(uint64_t figure)
+{
+	return figure == UNMEASURED ? 0 : figure;
+}
+
+/* Get the sum of what is known of the floor. */
+static inline uint64_t floor_time(const struct floor *floor)
+{
+	return measured_or_0(floor->trip) + measured_or_0(floor->flush);
+}
+
+/* These two do no I/O, and read no clock. */
+struct division bench_divide(const struct figures *f);
+enum bench_verdict bench_judge(const struct figures *f, const struct division *d);
+
+#endif /* PAXOSCTL_EXPLAIN_H */

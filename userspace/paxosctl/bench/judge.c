@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Names the largest avoidable part of a run's latency, and its cause. */
+#include <sys/param.h>
+
+#include "explain.h"
+
+#define FLOOR_GOOD	500	/* a local network, or a server's SSD, takes less */
+#define WAIT_GOOD	150	/* a quiet host takes less for its work, or to wake a program */
+#define CROWD		4	/* so many requests at once wait for each other */
+
+#define REPAIR_TIMER	1500	/* what a repair takes beside its round trips and flushes */
+#define REPAIR_LEAST	300
+#define REPAIRS_FEW	3	/* fewer may be chance */
+#define REPAIRS_RARE	200	/* one repair in more requests cannot show in the p99 */
+
+struct suspect {
+	enum bench_verdict verdict;
+	uint64_t time;
+};
+
+/* Get the mean number of requests in flight, by Little's law, but at least 1. */
+static double in_flight(const struct figures *f)
+{
+	const double sum = (double)(f->mean - f->queued) * (double)f->requests;
+
+	return MAX(sum / (double)MAX(f->time, 1), 1);
+}
+
+/* Get the most that pauses of this sum add to the mean: each holds up all requests in flight. */
+static uint64_t cost_of_pauses(const struct figures *f, uint64_t sum)
+{
+	return (uint64_t)((double)measured_or_0(sum) * in_flight(f) / (double)f->requests);
+}
+
+/* Get the most that a value waits for an earlier write to end. */
+static uint64_t wait_for_disk(const struct figures *f, const struct floor *floor)
+{
+	const double busy = (double)measured_or_0(f->flushing) / (double)MAX(f->time, 1);
+	const uint64_t flush = measured_or_0(floor->flush);
+
+	return floor->flush_at == f->node && busy < 1 ? (uint64_t)((double)flush * busy) : flush;
+}
+
+/* Do the repairs show in the latency, and can they account for half of @wait? */
+static bool is_lossy(const struct figures *f, const struct floor *floor, uint64_t wait)
+{
+	const uint64_t trip = measured_or_0(floor->trip), flush = measured_or_0(floor->flush);
+	const uint64_t repairs = measured_or_0(f->repairs);
+	const uint64_t cost = cost_of_pauses(f, repairs * (3 * trip + 2 * flush + REPAIR_TIMER));
+	const bool in_tail = repairs >= f->requests / REPAIRS_RARE &&
+			     f->p99 - f->median >= MAX(trip / 2, REPAIR_LEAST) + 2 * flush;
+	const bool in_mean = wait >= MAX(f->mean / 5, WAIT_GOOD);
+
+	return repairs >= REPAIRS_FEW && (in_tail || in_mean) && cost >= wait / 2;
+}
+
+/* Without the module's time, only the waits that the bench has seen itself count. */
+static struct suspect suspect_waking(const struct figures *f, const struct division *d,
+				     uint64_t above_floor)
+{
+	const uint64_t for_cpu = cost_of_pauses(f, f->cpu_wait);
+	struct suspect s = { VERDICT_WAKING, d->part[PART_WAKING] };
+
+	if (s.time == UNMEASURED)
+		s.time = MIN(MAX(f->late, for_cpu), above_floor);
+	if (for_cpu >= s.time / 2)
+		s.verdict = VERDICT_BUSY_HOST;
+	else if (in_flight(f) >= CROWD)
+		s.verdict = VERDICT_LOAD;
+	return s;
+}
+
+static enum bench_verdict cause_of_wait(const struct figures *f, const struct division *d,
+					uint64_t wait)
+{
+	if (measured_or_0(f->elections))
+		return VERDICT_ELECTION;
+	if (is_lossy(f, &d->floor, wait))
+		return VERDICT_LOSS;
+	if (d->part[PART_MODULE] == UNMEASURED)
+		return VERDICT_NOT_KNOWN;
+	return in_flight(f) >= CROWD ? VERDICT_LOAD : VERDICT_MODULE;
+}
+
+/* A part that takes less than @good is not avoidable. */
+static void keep_larger(struct suspect *worst, struct suspect s, uint64_t good)
+{
+	if (s.time >= good && s.time > worst->time)
+		*worst = s;
+}
+
+enum bench_verdict bench_judge(const struct figures *f, const struct division *d)
+{
+	const uint64_t above_floor = f->mean - f->queued - floor_time(&d->floor);
+	const struct suspect waking = suspect_waking(f, d, above_floor);
+	const bool module_is_full = f->held > f->queued / 2;
+	const struct suspect queue = { module_is_full ? VERDICT_LOAD : VERDICT_QUEUE, f->queued };
+	struct suspect network = { VERDICT_NETWORK, measured_or_0(d->floor.trip) };
+	struct suspect disk = { VERDICT_DISK, measured_or_0(d->floor.flush) };
+	struct suspect wait = { .time = above_floor - waking.time };
+	struct suspect worst = { VERDICT_NONE, 0 };
+	const uint64_t behind_writes = MIN(wait.time, wait_for_disk(f, &d->floor));
+
+	if (f->sandbox)
+		return VERDICT_SANDBOX;
+	disk.time += behind_writes;
+	wait.time -= behind_writes;
+	/* A second round trip like the first is no sign of another cause. */
+	if (d->floor.goes_on)
+		wait.time -= MIN(wait.time, network.time);
+	wait.verdict = cause_of_wait(f, d, wait.time);
+	/* These two are faults, which go before a floor that the operator may have chosen. */
+	if (wait.verdict == VERDICT_LOSS || wait.verdict == VERDICT_ELECTION) {
+		worst = wait;
+	} else {
+		keep_larger(&worst, network, FLOOR_GOOD);
+		keep_larger(&worst, disk, FLOOR_GOOD);
+		keep_larger(&worst, wait, WAIT_GOOD);
+	}
+	keep_larger(&worst, waking, WAIT_GOOD);
+	keep_larger(&worst, queue, WAIT_GOOD);
+	return worst.verdict;
+}

@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The histogram and the schedule of "paxosctl bench", its division of the mean, and its verdict. */
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "bench/explain.h"
+#include "bench/latency.h"
+#include "bench/schedule.h"
+#include "tap.h"
+
+#define WORK	60
+#define WAKING	20
+
+static void percentiles_are_at_most_one_percent_too_high(void)
+{
+	static struct latencies l;
+	unsigned int i;
+
+	check(!latencies_quantile(&l, 500));
+	for (i = 1; i <= 200; i++)
+		latencies_add(&l, i);
+	check(latencies_quantile(&l, 500) == 100 && latencies_quantile(&l, 990) == 198);
+	for (i = 201; i <= 100000; i++)
+		latencies_add(&l, i);
+	for (i = 1; i <= 1000; i++)
+		check(latencies_quantile(&l, i) >= i * 100 &&
+		      latencies_quantile(&l, i) <= MIN(i * 101, 100000));
+	latencies_add(&l, UINT64_MAX);
+	check(latencies_quantile(&l, 1000) == UINT64_MAX && l.max == UINT64_MAX);
+}
+
+static void few_rows_hold_each_time(void)
+{
+	struct latency_row row[LATENCY_ROWS];
+	static struct latencies l;
+	unsigned int bit, n;
+
+	latencies_add(&l, 511);
+	check(latencies_rows(&l, row) == 1 && row[0].below == 512 && row[0].count == 1);
+	latencies_add(&l, 1024);
+	check(latencies_rows(&l, row) == 3 && !row[1].count && row[2].count == 1);
+	latencies_add(&l, 0);
+	for (bit = 11; bit < 48; bit++) {
+		latencies_add(&l, 1ULL << bit);
+		n = latencies_rows(&l, row);
+		check(n <= LATENCY_ROWS && row[n - 1].below > l.max && row[n - 2].below <= l.max);
+	}
+}
+
+static void pauses_are_exponential(void)
+{
+	struct schedule slow = { 1000, .seed = { 1 } }, fast = { 4000000, .seed = { 2 } };
+	int i, above_half = 0, above_triple = 0;
+
+	for (i = 0; i < 100000; i++) {
+		const uint64_t before = slow.due;
+
+		schedule_advance(&slow);
+		schedule_advance(&fast);
+		above_half += slow.due - before > 500;
+		above_triple += slow.due - before > 3000;
+	}
+	check(labs((long)slow.due - 100000000) < 1000000 && labs((long)fast.due - 25000) < 250);
+	check(abs(above_half - 60653) < 500 && abs(above_triple - 4979) < 250);
+}
+
+/* Let each request take longer, in the module and outside of it. */
+static void delay(struct figures *f, uint64_t inside, uint64_t outside)
+{
+	f->commit += inside;
+	f->mean += inside + outside;
+	f->fastest = f->mean;
+	f->median = f->mean;
+	f->p99 = f->mean;
+	f->time = f->requests * f->mean;
+}
+
+/* Node 1 of equal voters leads, and appends one value at a time. */
+static struct figures group_of(uint32_t voters, uint64_t trip, uint64_t flush)
+{
+	struct figures f = {
+		.requests = 1000, .commits = 1000, .flush = flush, .flushing = 1000 * flush,
+		.node = 1, .leader = 1, .votes = true, .quorum = voters / 2 + 1,
+		.release = RELEASE(0, 6),
+	};
+	uint32_t i;
+
+	for (i = 1; i < voters; i++)
+		f.voter[i] = (struct voter_figures){ true, .trip = trip, .last_write = UNMEASURED };
+	delay(&f, trip + flush + WORK, WAKING);
+	return f;
+}
+
+static bool has_parts(const struct figures *f, uint64_t network, uint64_t disk, uint64_t module,
+		      uint64_t waking)
+{
+	const struct division d = bench_divide(f);
+
+	return d.part[PART_NETWORK] == network && d.part[PART_DISK] == disk &&
+	       d.part[PART_MODULE] == module && d.part[PART_WAKING] == waking;
+}
+
+static enum bench_verdict verdict(const struct figures *f)
+{
+	const struct division d = bench_divide(f);
+
+	return bench_judge(f, &d);
+}
+
+static void quiet_local_group_has_nothing_to_avoid(void)
+{
+	const struct figures three = group_of(3, 120, 100), one = group_of(1, 0, 100);
+
+	check(has_parts(&three, 120, 100, WORK, WAKING) && verdict(&three) == VERDICT_NONE);
+	check(has_parts(&one, 0, 100, WORK, WAKING) && verdict(&one) == VERDICT_NONE);
+}
+
+static void network_is_the_voter_that_completes_the_quorum(void)
+{
+	struct figures f = group_of(5, 10000, 1000);
+
+	f.voter[1].trip = 90000;
+	f.voter[2].trip = 100;
+	f.voter[3].trip = 100;
+	f.voter[3].votes = false;
+	check(has_parts(&f, 10000, 1000, WORK, WAKING) && verdict(&f) == VERDICT_NETWORK);
+	check(bench_divide(&f).floor.trip_to == 5);
+}
+
+static void follower_needs_the_leader_however_near_the_third_voter_is(void)
+{
+	struct figures f = group_of(3, 10000, 100);
+
+	f.leader = 2;
+	f.voter[2].trip = 100;
+	check(has_parts(&f, 10000, 100, WORK, WAKING));
+	f.reads = true;
+	check(has_parts(&f, 10000, 0, UNMEASURED, UNMEASURED));
+}
+
+static void leaders_own_round_trip_is_not_known(void)
+{
+	struct figures five = group_of(5, 10000, 100), old = group_of(3, 10000, 100);
+
+	five.leader = 2;
+	delay(&five, 10000, 0);
+	check(has_parts(&five, UNMEASURED, 100, UNMEASURED, WAKING));
+	check(verdict(&five) == VERDICT_NETWORK);
+	five.fast = true;
+	check(bench_divide(&five).part[PART_NETWORK] == 10000);
+	old.leader = 2;
+	old.release = RELEASE(0, 4);
+	check(has_parts(&old, UNMEASURED, 100, UNMEASURED, WAKING));
+}
+
+static void old_round_trip_counts_only_if_the_run_confirms_it(void)
+{
+	struct figures f = group_of(2, 10000, 0);
+
+	f.voter[1].trip_is_old = true;
+	check(has_parts(&f, 10000, 0, WORK, WAKING));
+	f.voter[1].trip = 100;
+	check(has_parts(&f, UNMEASURED, 0, UNMEASURED, WAKING) && verdict(&f) == VERDICT_NOT_KNOWN);
+	f.voter[1].trip = 20000;
+	check(has_parts(&f, UNMEASURED, 0, UNMEASURED, WAKING));
+}
+
+static void wait_for_an_earlier_write_is_blamed_on_the_disk(void)
+{
+	struct figures f = group_of(3, 100, 5000);
+
+	delay(&f, 5000, 0);
+	f.flushing = f.time;
+	check(has_parts(&f, 100, 5000, 5000 + WORK, WAKING) && verdict(&f) == VERDICT_DISK);
+}
+
+static void only_the_disks_of_the_quorum_count(void)
+{
+	struct figures f = group_of(3, 100, 100);
+
+	f.flush = 8000;
+	check(has_parts(&f, 100, UNMEASURED, UNMEASURED, WAKING) && verdict(&f) != VERDICT_DISK);
+	f.flush = 100;
+	f.voter[1].last_write = 9000;
+	f.voter[2].last_write = 5000;
+	check(has_parts(&f, 100, 100, WORK, WAKING));
+	delay(&f, 4900, 0);
+	check(has_parts(&f, 100, 5000, WORK, WAKING) && verdict(&f) == VERDICT_DISK);
+}
+
+static void loss_needs_repairs_that_show_in_the_latency(void)
+{
+	struct figures f = group_of(3, 10000, 100);
+
+	f.repairs = 20;
+	check(verdict(&f) == VERDICT_NETWORK);
+	delay(&f, 300, 0);
+	f.p99 = 23000;
+	check(verdict(&f) == VERDICT_LOSS);
+	f.repairs = UNMEASURED;
+	check(verdict(&f) == VERDICT_NETWORK);
+	f.repairs = 20;
+	delay(&f, 50000, 0);
+	check(verdict(&f) == VERDICT_MODULE);
+	f.repairs = 0;
+	f.time /= 64;
+	check(verdict(&f) == VERDICT_LOAD);
+}
+
+static void host_is_busy_only_if_the_bench_has_waited_for_a_cpu(void)
+{
+	struct figures f = group_of(3, 100, 100);
+
+	delay(&f, 0, 3700);
+	check(has_parts(&f, 100, 100, WORK, 3700 + WAKING) && verdict(&f) == VERDICT_WAKING);
+	f.cpu_wait = 3700 * f.requests;
+	check(verdict(&f) == VERDICT_BUSY_HOST);
+	f.reads = true;
+	check(verdict(&f) == VERDICT_BUSY_HOST);
+	f.cpu_wait = UNMEASURED;
+	check(verdict(&f) == VERDICT_NOT_KNOWN);
+}
+
+static void backlog_is_no_waking(void)
+{
+	struct figures f = group_of(3, 100, 100);
+
+	f.queued = 90000;
+	f.mean += f.queued;
+	check(has_parts(&f, 100, 100, WORK, WAKING) && verdict(&f) == VERDICT_QUEUE);
+	f.held = f.queued;
+	check(verdict(&f) == VERDICT_LOAD);
+}
+
+static void other_programs_values_hide_the_modules_time(void)
+{
+	struct figures f = group_of(3, 100, 100);
+
+	f.commits *= 2;
+	check(has_parts(&f, 100, 100, UNMEASURED, UNMEASURED));
+	check(bench_divide(&f).rest == WORK + WAKING);
+}
+
+static void election_leaves_no_floor(void)
+{
+	struct figures f = group_of(3, 100, 100);
+
+	f.elections = 1;
+	check(has_parts(&f, UNMEASURED, UNMEASURED, UNMEASURED, WAKING));
+	check(verdict(&f) == VERDICT_ELECTION);
+}
+
+static uint64_t any_figure(void)
+{
+	return random() % 5 ? (uint64_t)(random() % 4000 >> random() % 8) : UNMEASURED;
+}
+
+static void parts_never_exceed_the_mean(void)
+{
+	unsigned int n, i;
+
+	for (n = 0; n < 20000; n++) {
+		struct figures f = group_of(3 + n % 3, 500, 500);
+		struct division d;
+
+		f.reads = random() % 2;
+		f.leader = (uint32_t)random() % 3;
+		f.queued = (uint64_t)random() % f.mean;
+		f.commit = any_figure();
+		f.flush = any_figure();
+		for (i = 1; i < 5; i++) {
+			f.voter[i].trip = any_figure();
+			f.voter[i].last_write = any_figure();
+		}
+		d = bench_divide(&f);
+		check(d.rest <= f.mean && floor_time(&d.floor) <= f.mean - f.queued);
+		for (i = 0; i < PARTS; i++)
+			check(measured_or_0(d.part[i]) <= f.mean);
+	}
+}
+
+int main(void)
+{
+	run(percentiles_are_at_most_one_percent_too_high);
+	run(few_rows_hold_each_time);
+	run(pauses_are_exponential);
+	run(quiet_local_group_has_nothing_to_avoid);
+	run(network_is_the_voter_that_completes_the_quorum);
+	run(follower_needs_the_leader_however_near_the_third_voter_is);
+	run(leaders_own_round_trip_is_not_known);
+	run(old_round_trip_counts_only_if_the_run_confirms_it);
+	run(wait_for_an_earlier_write_is_blamed_on_the_disk);
+	run(only_the_disks_of_the_quorum_count);
+	run(loss_needs_repairs_that_show_in_the_latency);
+	run(host_is_busy_only_if_the_bench_has_waited_for_a_cpu);
+	run(backlog_is_no_waking);
+	run(other_programs_values_hide_the_modules_time);
+	run(election_leaves_no_floor);
+	run(parts_never_exceed_the_mean);
+	return finish();
+}
