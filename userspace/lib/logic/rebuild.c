@@ -46,6 +46,7 @@
 
 /* PHASE_TRANSFER */
 #define TRANSFER_STALLS		60000	/* without a block */
+#define DISK_RETRIES_FOR	30000	/* until an error of the disk counts like a hang */
 #define TRANSFER_SAMPLE		2000	/* a shorter transfer does not show its speed */
 #define STANDSTILL_MIN		2000	/* a shorter wait for a block is part of the speed */
 #define STATE_OLD_AFTER		2000	/* the writes of this time may need all of a new log */
@@ -545,10 +546,18 @@ static unsigned int end_transfer(struct rebuild *r, const struct rebuild_view *v
 	return leave_source(r, v, error, now);
 }
 
-/* Each attempt holds a member's log, so nodes whose disks hang must leave gaps for its trims. */
-static unsigned int end_hung_transfer(struct rebuild *r, const struct rebuild_view *v, uint64_t now)
+static bool disk_keeps_failing(const struct rebuild *r, int error, uint64_t now)
 {
-	const unsigned int said = say_failure(r, OBSTACLE_SOURCE, -EBUSY);
+	const bool is_own = error == -EROFS || error == -EIO || error == -EDQUOT;
+
+	return is_own && now - r->need.since >= DISK_RETRIES_FOR;
+}
+
+/* Each attempt holds a member's log, so nodes whose disks fail must leave gaps for its trims. */
+static unsigned int spare_source(struct rebuild *r, const struct rebuild_view *v, int error,
+				 uint64_t now)
+{
+	const unsigned int said = say_failure(r, OBSTACLE_SOURCE, error);
 
 	r->need.hung_wait = pause_back_off(r->need.hung_wait, HUNG_WAIT_FIRST, HUNG_WAIT_MAX);
 	return said | wait_for(r, v, r->need.hung_wait, now);
@@ -564,10 +573,12 @@ static unsigned int step_transfer(struct rebuild *r, const struct rebuild_view *
 		t->standstill = MAX(t->standstill, now - t->progress_at);
 	if (v->child_steps != r->child_steps)
 		t->progress_at = now;
+	if (e->kind == EVENT_RECEIVED && disk_keeps_failing(r, e->error, now))
+		return spare_source(r, v, e->error, now);
 	if (e->kind == EVENT_RECEIVED)
 		return end_transfer(r, v, e->error, now);
 	if (now - t->progress_at >= TRANSFER_STALLS)
-		return end_hung_transfer(r, v, now);
+		return spare_source(r, v, -EBUSY, now);
 	if (is_transfer_futile(r, v, now) || v->lacks_room || !need_exists(r, v))
 		return DO_STOP;
 	if (!is_late || r->hurries)
