@@ -181,7 +181,12 @@ static bool is_repair(const struct margin_facts *f, const struct margin_voters *
 
 	if (state == VOTER_READY || state == VOTER_FILLS_UP || state == VOTER_UNCONFIRMED)
 		return false;
-	return state >= VOTER_NO_VOTE || has_quorum(next, margin_nodes(f, VOTER_NEEDS_SNAPSHOT));
+	if (state >= VOTER_NO_VOTE)
+		return true;
+	/* A voter that needs a snapshot cannot take the place of one that follows the log. */
+	if (advances(f->log[node - 1]))
+		return has_quorum(next, margin_nodes(f, VOTER_CATCHES_UP));
+	return has_quorum(next, margin_nodes(f, VOTER_NEEDS_SNAPSHOT));
 }
 
 /*
@@ -205,8 +210,8 @@ uint64_t margin_change_awaits(const struct margin_facts *f, uint32_t node, bool 
 		return 0;
 	if (removes && is_repair(f, &next, node))
 		return 0;
-	/* A further voter is the way out for a group with a bad disk. */
-	if (removes)
+	/* A further voter is the way out for a group that depends on a bad disk. */
+	if (removes || has_quorum(&f->present, up & ~f->bad_disk))
 		ready &= ~f->bad_disk;
 	return has_quorum(&next, ready) ? 0 : next.nodes & ~ready;
 }
