@@ -1066,6 +1066,25 @@ static void only_a_save_or_a_load_tells_progress(void)
 	store_end_saving(slot.fd);
 }
 
+static void overtaken_save_ends_the_wait_for_a_proof(void)
+{
+	struct holdings h;
+	struct store st;
+	struct fixed f;
+	int fd = -1;
+
+	begin_stopped(&st);
+	check(!store_keep_running(&st, &fd) && !store_fix_base(&st, 5, NULL, &f));
+	store_note_progress(&st);
+	check(!store_note_durable(&st, 8, &(struct label){ "", "" }));
+	check(!holdings_read(&st, HOLDINGS_PROVEN, &h) && h.durable && !h.state);
+	group.trim = 6;
+	check(!holdings_read(&st, HOLDINGS_PROVEN, &h) && !h.durable && h.state == 8);
+	store_end_saving(fd);
+	check(!holdings_read(&st, HOLDINGS_PROVEN, &h) && h.durable && !h.state);
+	store_end_saving(f.fd);
+}
+
 static void retry_does_not_hide_a_failing_save(void)
 {
 	struct holdings h;
@@ -1189,6 +1208,7 @@ int main(void)
 	run(vitals_have_the_oldest_sign_of_life_and_the_largest_state);
 	run(child_replaces_the_report_of_its_parent_but_of_no_other_process);
 	run(only_a_save_or_a_load_tells_progress);
+	run(overtaken_save_ends_the_wait_for_a_proof);
 	run(retry_does_not_hide_a_failing_save);
 	run(save_of_unknown_size_leaves_the_reserve);
 	run(failed_load_from_a_stream_is_repeated);

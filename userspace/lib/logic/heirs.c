@@ -30,7 +30,7 @@ static bool quorum_has_removal(const struct heirs *h)
 		if (h->has[i].prefix >= h->removal)
 			holders |= 1ull << i;
 		if (h->has[i].prefix >= h->removal + h->window)
-			holders |= ~h->answered;
+			holders |= ~h->answered & ~h->unasked;
 	}
 	return nodes_count(holders & h->voters.nodes) >= margin_quorum(&h->voters);
 }
@@ -57,4 +57,15 @@ enum lack heirs_lack(const struct heirs *h)
 	if (!start)
 		return LACKS_START;
 	return h->removal && !quorum_has_removal(h) ? LACKS_QUORUM : LACKS_NOTHING;
+}
+
+/*
+ * A command takes a position for a state only after a save. If the log does not last for a save,
+ * none would ever count. A trim passes a needed save only beside enough copies, so that will do.
+ */
+bool heirs_need_proof(const struct holdings *h)
+{
+	const bool save_is_overtaken = h->saves && h->saves < h->trim;
+
+	return h->durable && !(h->live && save_is_overtaken);
 }

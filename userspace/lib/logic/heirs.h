@@ -24,9 +24,11 @@ struct heirs {
 	uint64_t removal;	/* the last instance before these voters took over, 0 = none */
 	uint32_t window;
 	uint64_t answered;	/* without the node itself */
+	uint64_t unasked;	/* they may still answer, so they are not silent */
 	struct holdings has[PAXOS_NODE_MAX];
 };
 
 enum lack heirs_lack(const struct heirs *h);
+bool heirs_need_proof(const struct holdings *h);
 
 #endif /* PAXOSNL_HEIRS_H */

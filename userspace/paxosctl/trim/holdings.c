@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
+#include "logic/heirs.h"
 #include "trim.h"
 
 #define CHECKS		64		/* one listener may answer for several groups */
@@ -113,6 +114,9 @@ static void holdings_prove(struct store *st, struct holdings *h)
 	struct snapshot s;
 	int rc;
 
+	h->durable = heirs_need_proof(h);
+	if (!h->durable)
+		return;
 	store_note_need(st);
 	rc = store_find(st, &s) ? : !s.has_state || s.instance < st->group.trim ? -ENODATA :
 	     snapshot_copy(&s, -1);
