@@ -239,12 +239,19 @@ fuzz:
 soak:
 	@$(call ktap,SEED=$(SEED) COUNT=$(COUNT) scripts/soak $(T))
 
-#: make repairs   run the helpers' decisions in virtual time, for SEEDS=10000 seeds from FROM=1 on;
+#: make repairs   run helpers, health and status in virtual time, for SEEDS=10000 seeds from FROM=1 on;
 #:                SEED=N runs one seed and prints its events
 .PHONY: repairs
 repairs:
 	@$(MAKE) -s -C tests/repairs
 	@$(call ktap,build/repairs $(or $(SEED),$(FROM),1) $(if $(SEED),1,$(or $(SEEDS),10000)))
+
+#: make planted   let that model find a bug in each condition of trims, margin and health;
+#:                T=PREFIX selects bugs by their functions, also those that are listed as harmless
+.PHONY: planted
+planted:
+	@$(MAKE) -s -C tests/repairs planted
+	@$(call ktap,build/planted/planted tests/repairs/harmless $(or $(SEEDS),50000) $(T))
 
 #: make lin       test the linearizability checker on known histories and N=20000 random ones
 .PHONY: lin

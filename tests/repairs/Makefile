@@ -1,12 +1,27 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# Builds the model of the helpers into build/repairs.
+# Builds the model into build/repairs. The target "planted" builds it with the bugs of plant.py.
 
 top := ../..
 lib := $(top)/userspace/lib
+out := $(top)/build/planted
 CFLAGS := -Wall -Wextra -Wno-missing-field-initializers -Werror
+flags := -std=gnu11 -g -O2 -flto -flto-partition=one -I$(lib) -I$(top)/uapi
 
-$(top)/build/repairs: $(wildcard *.[ch] $(lib)/logic/*.h) \
-		$(patsubst %,$(lib)/logic/%.c,need pause rebuild remedy room tally trim)
+model := $(filter-out main.c planted.c,$(wildcard *.c))
+judges := $(patsubst %,$(lib)/logic/%.c,application health heirs margin tally trim)
+others := $(patsubst %,$(lib)/logic/%.c,need node pause rebuild remedy room)
+inputs := $(model) $(judges) $(others) $(wildcard *.h $(lib)/logic/*.h)
+
+$(top)/build/repairs: main.c $(inputs)
 	mkdir -p $(@D)
-	$(CC) -std=gnu11 -g -O2 -flto=1 $(CFLAGS) -I$(lib) -I$(top)/uapi -o $@ $(filter %.c,$^)
+	$(CC) $(flags) $(CFLAGS) -o $@ $(filter %.c,$^)
+
+.PHONY: planted
+planted: $(out)/planted
+
+$(out)/planted: planted.c plant.py $(inputs)
+	rm -rf $(out)
+	mkdir -p $(out)
+	./plant.py $(out) $(judges)
+	$(CC) $(flags) -I. -I$(lib)/logic -o $@ planted.c $(model) $(others) $(out)/*.c

@@ -1,18 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0
-/* An operator who does what "group health" says, and who changes the voters. */
-#include <inttypes.h>
+/* An operator who does what "group health" says. Only a report makes the operator act. */
+#include "rules.h"
 
-#include "logic/tally.h"
-#include "world.h"
+#define PATIENCE	(2 * MINUTE)	/* for the other remedies, before a drastic one */
 
-#define CHANGE_TIMEOUT	60000
+static bool has_waited(uint64_t ms)
+{
+	return w.faults_ended && w.now - w.faults_ended >= ms;
+}
 
-/* The remedy for "state-lost". The operator first waits for the other remedies to work. */
+/* Like "systemctl start", this leaves a process alone, even if it hangs. */
+static void start(struct host *h)
+{
+	if (!h->app.started)
+		application_start(h);
+}
+
+/* The remedy for "state-lost" says to look for the newest files on all hosts. */
 static void copy_newest_files(struct host *to)
 {
 	const struct host *from = to;
 
-	if (!w.faults_ended || w.now - w.faults_ended < 120000)
+	if (!has_waited(PATIENCE))
 		return;
 	for_each_host(h)
 		from = h->app.store > from->app.store ? h : from;
@@ -21,139 +30,137 @@ static void copy_newest_files(struct host *to)
 	application_start(to);
 }
 
-/* Follow the most drastic remedy for a missing state. Returns false if health names no loss. */
-bool follow_remedy(struct host *h)
+/* Follow the most drastic remedy for a missing state, if health names one. */
+void follow_remedy(struct host *h, const struct report *r)
 {
-	struct remedy_members m = { .voting = voting(), .quorum = quorum_of(w.voters) };
-	const struct rebuild_view v = host_view(h);
-	const bool survived = group_survives();
-	struct holdings has[HOSTS];
-	struct remedy remedy;
+	const struct remedy *remedy = &r->remedy;
 	struct host *member;
+	bool survived;
 
-	if (!h->up || !remedy_misses_state(&v) || v.log.running)
-		return false;
-	m.asked = v.up;
-	for_each_host(o) {
-		has[o->node - 1] = host_holdings(o);
-		m.has[o->node - 1] = reaches(h, o) ? &has[o->node - 1] : NULL;
-	}
-	remedy = remedy_choose(&v, &m);
-	if (remedy.loss == STATE_NOWHERE)
+	if (!r->verdict.symptom[SYMPTOM_STATE_MISSING].severity)
+		return;
+	if (remedy->loss == STATE_NOWHERE)
 		copy_newest_files(h);
-	if (remedy.loss != STATE_OLDER && remedy.loss != STATE_STRANDED)
-		return true;
-	member = &w.host[remedy.node - 1];
-	note(h, "remedy %d at node %u, new journal %d", remedy.loss, remedy.node,
-	     remedy.new_journal);
-	if (remedy.loss == STATE_STRANDED) {
+	if (remedy->loss != STATE_OLDER && remedy->loss != STATE_STRANDED)
+		return;
+	member = &w.host[r->verdict.symptom[SYMPTOM_STATE_MISSING].number - 1];
+	note(h, "remedy %d at node %u, new journal %d", remedy->loss, member->node,
+	     remedy->new_journal);
+	survived = group_survives();
+	if (remedy->loss == STATE_STRANDED) {
 		member->app.store = h->app.store;
 		application_start(member);
-	} else if (remedy.new_journal) {
+	} else if (remedy->new_journal) {
 		lose_journal(h);
-	} else if (!member->app.started) {
-		application_start(member);
+	} else {
+		start(member);
 	}
 	require(!survived || group_survives(),
 		"1: no remedy destroys the last state or the majority");
-	return true;
 }
 
-/* Like check_rebuild(). Returns 0 if health names no log-size. */
-static uint64_t named_size(const struct host *h)
+static void follow_symptom(struct host *h, enum symptom_kind kind, uint64_t number)
 {
-	if (remedy_log_was_short(&h->reported, w.log_size, w.now))
-		return h->reported.log_size;
-	return !h->files.durable ? 0 : remedy_log_size(w.log_size, (double)(w.rate * ENTRY) / TICK,
-						       remedy_rebuild_time(w.state, &h->reported));
-}
-
-/* Follow the first fault or warning. Returns false if the host says "works" and nothing else. */
-bool follow_health(struct host *h)
-{
-	if (!h->app.started || h->app.hung_at) {
-		note(h, "the operator starts the application");
+	switch (kind) {
+	case SYMPTOM_FEW_COPIES:
+	case SYMPTOM_STATE_ALONE:
+		for_each_host(each)
+			start(each);
+		break;
+	case SYMPTOM_PASSED:
+	case SYMPTOM_STOPPED:
+	case SYMPTOM_SAVE_OVERDUE:
+		start(h);
+		break;
+	case SYMPTOM_FAILED:
+		/* The application's own message names a full disk. */
+		h->free += w.state;
+		start(h);
+		break;
+	case SYMPTOM_HUNG:
 		application_start(h);
-	} else if (lacks_room(h, w.state)) {
-		h->free += lacks_room(h, w.state);
-	} else if (named_size(h)) {
-		w.log_size = named_size(h);
-		note(h, "health names a log of %" PRIu64 " bytes", w.log_size);
-	} else {
-		return follow_remedy(h) || !serves(h) || !h->votes;
+		break;
+	case SYMPTOM_READER_FAILED:
+		h->files.reader_failed = 0;
+		break;
+	case SYMPTOM_LATER_FORMAT:
+		h->unreadable = READS_ALL;
+		break;
+	case SYMPTOM_READ_ONLY:
+		h->read_only = false;
+		break;
+	case SYMPTOM_SAVES_MUCH:
+	case SYMPTOM_LOG_WAS_SHORT:
+	case SYMPTOM_LOG_SHORT:
+		w.log_size = MAX(w.log_size, number);
+		break;
+	case SYMPTOM_TRIM_ROOM:
+	case SYMPTOM_SAVE_ROOM:
+	case SYMPTOM_REBUILD_ROOM:
+		h->free += number;
+		break;
+	default:
+		break;
 	}
-	return true;
 }
 
-/* Demote or promote @subject. A promotion never refuses. */
-void change_begin(struct host *at, const struct host *subject)
+static void follow_log(struct host *h, enum log_verdict verdict)
 {
-	if (!w.change.voters)
-		w.change = (typeof(w.change)){
-			w.voters ^ bit_of(subject), at, 0, w.now, !(w.voters & bit_of(subject)),
-		};
+	if (verdict == LOG_MANUAL)
+		trim_by_hand(h, (h->trim + h->prefix) / 2);
+	else if (verdict == LOG_KEEPS_MUCH)
+		w.log_size *= 2;
+	else if (verdict == LOG_AWAITS_SAVE)
+		start(h);
+	else if (verdict == LOG_TRIM_LATE && has_waited(5 * PATIENCE))
+		w.rate = w.usual_rate / 4;	/* if nothing else helps, "lower the load" */
 }
 
-/* Is there a future voter that could have fetched a state, while too few have one? */
-static bool change_wastes_copies(const struct trim_members *m)
+static void mend_journal(struct host *h)
 {
-	bool passed = false, position = false;
-
-	for_each_host(h) {
-		const struct holdings has = host_holdings(h);
-
-		passed |= has.passed && w.change.voters & bit_of(h) && reaches(w.change.at, h);
-		position |= has.durable && w.voters & bit_of(h);
-	}
-	return passed && position && !trim_reach(m);
+	if (h->journal == JOURNAL_OLD_COPY)
+		lose_journal(h);
+	h->journal = JOURNAL_WORKS;
 }
 
-/* Like copies_replenish(). */
-static enum tally_verdict change_count(void)
+/* An old library cannot show a hang, so a finding that stays is a reason to restart its program. */
+static void restart_if_old(struct host *h)
 {
-	struct trim_members m = host_survey(w.change.at, UINT64_MAX);
-	struct tally t = { .silent = m.usable & ~m.answered, .down = m.voters & ~m.usable };
-	enum tally_verdict verdict;
-
-	m.present.nodes = w.change.voters;
-	for_each_host(h) {
-		const struct holdings has = host_holdings(h);
-
-		if (!reaches(w.change.at, h)) {
-			t.passed |= w.change.fetch & bit_of(h);
-			continue;
-		}
-		if (has.passed && w.change.fetch & bit_of(h))
-			ask_save(h);
-		tally_add(&t, &has, w.change.voters & bit_of(h));
-	}
-	w.change.fetch = t.passed;
-	verdict = tally_judge(&t, &m, w.now - w.change.began <= TICK);
-	require(verdict != TALLY_ALLOWS || !change_wastes_copies(&m),
-		"1: no change of the voters gives up needed copies");
-	return verdict;
-}
-
-/* The kernel makes the change when the old and the new voters have a quorum. */
-void change_tick(void)
-{
-	enum tally_verdict verdict = TALLY_ALLOWS;
-	uint64_t ready = 0;
-
-	if (!w.change.voters)
+	if (!h->app.old || w.now - h->advised_since < PATIENCE)
 		return;
-	if (!w.change.at->up || w.now - w.change.began >= CHANGE_TIMEOUT)
-		verdict = TALLY_REFUSES;
-	else if (!w.change.allowed)
-		verdict = change_count();
-	w.change.allowed = verdict == TALLY_ALLOWS || verdict == TALLY_NOT_KNOWN;
-	for_each_host(h)
-		ready |= h->up && h->votes && h->prefix == w.decided ? bit_of(h) : 0;
-	if (w.change.allowed && w.decided_at == w.now &&
-	    nodes_count(ready & w.change.voters) >= quorum_of(w.change.voters)) {
-		w.voters = w.change.voters;
-		note(w.change.at, "the voters are %#" PRIx64, w.voters);
+	application_start(h);
+	h->advised_since = w.now;
+}
+
+/* Follow each fault and warning. Returns false if the host says "works" and nothing else. */
+bool follow_health(struct host *h, const struct report *r)
+{
+	bool found = r->log || r->voter || r->reported || r->no_service;
+
+	if (found)
+		note(h, "health: log %d, voter %d", r->log, r->voter);
+	for (enum symptom_kind kind = 0; kind < SYMPTOMS; kind++) {
+		const struct symptom *s = &r->verdict.symptom[kind];
+
+		/* That warning asks only for a backup. */
+		if (!s->severity || kind == SYMPTOM_BEGAN_LATE)
+			continue;
+		note(h, "health: symptom %d, number %" PRIu64, kind, s->number);
+		follow_symptom(h, kind, s->number);
+		found = true;
 	}
-	if (verdict == TALLY_REFUSES || w.voters == w.change.voters)
-		w.change.voters = 0;
+	follow_remedy(h, r);
+	follow_log(h, r->log);
+	if (r->voter == VOTER_NO_JOURNAL || r->voter == VOTER_BAD_DISK)
+		mend_journal(h);
+	if (found && r->obstacle == OBSTACLE_NO_ROOM)
+		h->free += w.state;
+	if (r->reported)
+		h->app.reports = PAXOSNL_HEALTH_GOOD;
+	if (r->no_service)
+		h->no_service = false;
+	h->advised_since = found ? h->advised_since ? : w.now : 0;
+	if (found)
+		restart_if_old(h);
+	return found;
 }
