@@ -913,6 +913,21 @@ static void removed_voter_leaves_once_it_knows(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, cluster_core(c, 1)->peer[2].present);
 }
 
+static void removed_voter_stays_until_a_quorum_has_switched(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3, 0);
+
+	c->node[2]->down = true;
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 2, 0), 0);
+	cluster_pass(c, 6 * PAXOS_SILENT_MS);
+	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->peer[1].present);
+	KUNIT_EXPECT_TRUE(test, cluster_core(c, 2)->removed);
+	c->node[2]->down = false;
+	cluster_pass(c, 3 * PAXOS_SILENT_MS);
+	expect_voters(c, 5);
+	KUNIT_EXPECT_FALSE(test, cluster_core(c, 1)->peer[1].present);
+}
+
 static void add_member(struct cluster *c, u8 at, u8 node, u8 role, u8 subnet)
 {
 	struct paxos_event ev = {
@@ -1711,6 +1726,7 @@ static struct kunit_case change_cases[] = {
 	KUNIT_CASE(late_node_with_a_full_log_learns_it),
 	KUNIT_CASE(late_node_keeps_a_former_voter),
 	KUNIT_CASE(removed_voter_leaves_once_it_knows),
+	KUNIT_CASE(removed_voter_stays_until_a_quorum_has_switched),
 	KUNIT_CASE(old_changes_do_not_cut_off_a_late_node),
 	KUNIT_CASE(former_voter_stays_a_learner_of_a_late_node),
 	KUNIT_CASE(node_that_missed_all_changes_needs_one_address),

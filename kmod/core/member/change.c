@@ -673,6 +673,24 @@ void paxos_change_skip(struct paxos_core *core, const struct paxos_change *chang
 		change_decided(core, pending->instance, pending->value, ob);
 }
 
+static bool is_quorum(const struct paxos_core *core, u64 nodes)
+{
+	const struct paxos_options *o = &core->membership.options;
+
+	return paxos_quorum_has(nodes & o->voters, max(o->quorum.phase_1, o->quorum.phase_2));
+}
+
+/* Until a quorum has this node's membership, a removal is unfinished, and the node must stay. */
+static bool quorum_has_switched(const struct paxos_core *core)
+{
+	u64 members, switched = paxos_core_self(core);
+
+	for (members = core->members; members; members &= members - 1)
+		if (core->peer[__ffs64(members)].version >= core->membership.version)
+			switched |= members & -members;
+	return is_quorum(core, switched);
+}
+
 /*
  * May this node forget a removed voter? Not at once, for two reasons.
  *
@@ -720,7 +738,10 @@ static bool is_known(const struct paxos_core *core, u64 instance)
 	return true;
 }
 
-/* Does a quorum of the voters have this node's membership, and still accept this node's HELLOs? */
+/*
+ * Does a quorum of the voters have this node's membership, and still accept this node's HELLOs? A
+ * voter that hears no quorum proves nothing, because it also keeps a removed node.
+ */
 static bool is_kept(const struct paxos_core *core)
 {
 	const struct paxos_options *o = &core->membership.options;
@@ -730,10 +751,11 @@ static bool is_kept(const struct paxos_core *core)
 		const struct paxos_peer *peer = &core->peer[__ffs64(voters)];
 
 		if (is_beyond(core, peer, core->membership.version) &&
-		    peer->hears & paxos_core_self(core))
+		    peer->hears & paxos_core_self(core) &&
+		    is_quorum(core, peer->hears | (voters & -voters)))
 			keep |= paxos_node_bit((u8)(__ffs64(voters) + 1));
 	}
-	return paxos_quorum_has(keep, max(o->quorum.phase_1, o->quorum.phase_2));
+	return is_quorum(core, keep);
 }
 
 /*
@@ -772,7 +794,7 @@ void paxos_change_tick(struct paxos_core *core, struct paxos_outbox *ob)
 	for (members = core->members; members; members &= members - 1) {
 		const u8 node = (u8)(__ffs64(members) + 1);
 
-		if (!has_left(core, paxos_core_peer(core, node)))
+		if (!has_left(core, paxos_core_peer(core, node)) || !quorum_has_switched(core))
 			continue;
 		paxos_change_drop_peer(core, node);
 		core->peers_changed = true;
