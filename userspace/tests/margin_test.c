@@ -30,7 +30,9 @@ static void set_lag(struct margin_facts *f, uint32_t node, uint64_t lag, uint64_
 static void each_fault_takes_a_voter(void)
 {
 	struct margin_facts f = idle_group(3);
-	uint64_t *sets[] = { &f.unconfirmed, &f.no_journal, &f.no_vote, &f.bad_disk, &f.full, NULL };
+	uint64_t *sets[] = {
+		&f.unconfirmed, &f.no_journal, &f.no_vote, &f.bad_disk, &f.full, NULL
+	};
 	uint64_t **set;
 
 	for (set = sets; *set; set++) {

@@ -42,7 +42,7 @@ static int deliver(uint64_t length, size_t bytes)
 static int show(bool json)
 {
 	struct status first = got, third = { 3, .release = "0.5" };
-	struct overview o = { "g", 0, 7, 3, 2, 2 };
+	struct overview o = { "g", 0, 7, { 3, 2, 2 } };
 	struct ctl ctl = { .nl = NULL };
 	int i, rc;
 

@@ -209,7 +209,8 @@ static int await_step(struct await *a)
 	else if (group.prefix < a->goal && group.state != PAXOS_STATE_STARTING)
 		waits(a, "the log");
 	else if (group.state == PAXOS_STATE_VOTING && !group.why)
-		return EXIT_DONE;
+		return a->flags & AWAIT_PROMOTE ? quorum_await_known(a->ctl, a->name, a->end) :
+						  EXIT_DONE;
 	else if (!is_learner(a, &group))
 		waits(a, "its vote: %s", group.why ? : paxosnl_state_name(group.state));
 	else if (!a->heard && s.silent && !group_is_removed(a->ctl->nl, &group))

@@ -183,6 +183,8 @@ static int cluster_add(struct ctl *ctl, int argc, char **argv)
 	rc = file_export(&s, path, votes || learner ? 0 : member.node);
 	if (!rc && !votes)
 		rc = invite(ctl, &member, !learner, timeout);
+	else if (!rc)
+		rc = quorum_await_known(ctl, member.group, now_ms() + timeout);
 	if (rc)
 		return rc;
 	note_absence(ctl, member.group, member.node);
@@ -223,6 +225,31 @@ static void warn_unknown(const struct stored *s, const struct paxosnl_address *a
 								spec_address(&s->spec), text));
 }
 
+/* The kernel lists a removed voter until a quorum knows of its removal. Returns 0 for no node. */
+static uint32_t listed_node(struct ctl *ctl, const char *name,
+			    const struct paxosnl_address *address)
+{
+	struct paxosnl_member member;
+	uint32_t node;
+
+	for (node = PAXOS_NODE_MAX; node; node--)
+		if (!paxosnl_member_get(ctl->nl, name, node, &member) &&
+		    address_equal(&member.address, address))
+			break;
+	return node;
+}
+
+/* Get the node with @address, if its removal is in force here but not at a quorum; 0 = none. */
+static uint32_t half_removed(struct ctl *ctl, const char *name,
+			     const struct paxosnl_address *address)
+{
+	struct paxosnl_group group;
+
+	if (paxosnl_group_get(ctl->nl, name, &group) || quorum_knows_voters(ctl, name, &group))
+		return 0;
+	return listed_node(ctl, name, address);
+}
+
 /* A removed node may repeat its own removal, so the hosts are not read by read_group(). */
 static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 {
@@ -248,13 +275,15 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 	rc = rc ? : resolve(&s, host, &address);
 	if (rc)
 		return rc;
-	node = host_node(&s, &address);
-	if (!node)
+	node = host_node(&s, &address) ? : half_removed(ctl, name, &address);
+	if (!node) {
 		warn_unknown(&s, &address);
-	if (node && voters_include(ctl, name, node)) {
+	} else if (voters_include(ctl, name, node)) {
 		note(ctl, "waiting for the voters to remove node %u", node);
 		rc = voters_remove(ctl, name, node, timeout, force);
-	} else if (node && node != s.spec.group.node) {
+	} else if (node == s.spec.group.node || !s.member[node - 1].node) {
+		rc = quorum_await_known(ctl, name, now_ms() + timeout);
+	} else {
 		rc = force ? EXIT_DONE : copies_allow_removal(ctl, name, node);
 		if (rc)
 			return rc;
@@ -301,7 +330,8 @@ static const struct command commands[] = {
 	{ "remove", cluster_remove,
 	  "remove NAME HOST [ timeout MS ] [ force ]\n"
 	  "       Take a host out of the group. Then run \"cluster leave\" on that host.\n"
-	  "       force: even if only that host has an application's state, or some entries." },
+	  "       force: even if only that host has an application's state or some entries,\n"
+	  "       or if the group would have to wait for a late voter." },
 	{ "leave", cluster_leave,
 	  "leave NAME [ force ]\n"
 	  "       Delete the group on this host, with its journal, its snapshots and its key.\n"

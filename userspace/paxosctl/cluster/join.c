@@ -15,6 +15,7 @@
 #include "config/leftover.h"
 #include "config/mounts.h"
 #include "group/group.h"
+#include "peer/census.h"
 #include "snapshot/snapshot.h"
 
 #define MARK_MAX	(2 * crypto_generichash_BYTES_MIN + 1)
@@ -154,24 +155,15 @@ static int read_own(struct stored *s, const struct join *j)
 	return EXIT_REFUSED;
 }
 
-static int count_voting(const struct paxosnl_member *member, void *count)
-{
-	*(uint32_t *)count += member->counts && member->state == PAXOS_STATE_VOTING &&
-			      !member_is_silent(member);
-	return 0;
-}
-
 /* The journal of a failed node may be gone, so only a quorum of the others can replace its log. */
 static int remove_failed(struct ctl *ctl, const char *name)
 {
+	struct census c = { ctl->nl, name };
 	struct paxosnl_group group;
-	uint32_t voting = 0;
 
-	if (paxosnl_member_dump(ctl->nl, name, count_voting, &voting) ||
-	    paxosnl_group_get(ctl->nl, name, &group))
+	if (census_watch(&c) || paxosnl_group_get(ctl->nl, name, &group))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
-	if (!group.has_identity || !group.prefix ||
-	    (voting >= group.quorum_1 && voting >= group.quorum_2))
+	if (!group.has_identity || !group.prefix || margin_spares(&c.facts, nodes_only(group.node)))
 		return group_remove(ctl, name, group.journal_file);
 	fail("this node has failed and hears no quorum, so its memory may have the last copy of the log: run \"paxosctl backup save %s FILE stale\", and only then \"paxosctl group stop %s force\"",
 	     name, name);

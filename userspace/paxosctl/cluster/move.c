@@ -401,6 +401,8 @@ static int record(struct move *m)
 		return fail_kernel(m->ctl->nl, "group \"%s\"", m->name);
 	if (group.moving)
 		rc = voters_record_move(m->ctl, m->name, time_left(m));
+	else
+		rc = quorum_await_known(m->ctl, m->name, m->end);
 	for (node = 1; node <= PAXOS_NODE_MAX && !rc; node++)
 		if (m->named & node_bit(node) &&
 		    !paxosnl_member_get(m->ctl->nl, m->name, node, &member) &&

@@ -256,25 +256,26 @@ static void print_gaps(struct ctl *ctl, const struct overview *o, uint32_t i)
 
 static void print_margin(struct print *p, const struct overview *o)
 {
-	const char *plural = o->voters == 1 ? "" : "s";
+	const struct margin *m = &o->margin;
+	const char *plural = m->voters == 1 ? "" : "s";
 
-	if (p->json && !o->voters)
+	if (p->json && !m->voters)
 		return;
 	if (p->json) {
-		print_number(p, "voters", NULL, o->voters);
-		print_number(p, "voting", NULL, o->voting);
-		print_number(p, "quorum", NULL, o->quorum);
-		if (o->voting >= o->quorum)
-			print_number(p, "may-fail", NULL, o->voting - o->quorum);
-	} else if (!o->voters) {
+		print_number(p, "voters", NULL, m->voters);
+		print_number(p, "voting", NULL, m->voting);
+		print_number(p, "quorum", NULL, m->quorum);
+		if (m->may_fail >= 0)
+			print_number(p, "may-fail", NULL, (uint64_t)m->may_fail);
+	} else if (!m->voters) {
 		fprintf(p->file, "%s: it is " UNKNOWN " here how many voters may still fail",
 			o->name);
-	} else if (o->voting < o->quorum) {
+	} else if (m->may_fail < 0) {
 		fprintf(p->file, "%s: no quorum: this host counts %u of %u voter%s, and needs %u",
-			o->name, o->voting, o->voters, plural, o->quorum);
+			o->name, m->voting, m->voters, plural, m->quorum);
 	} else {
-		fprintf(p->file, "%s: %u of %u voter%s may still fail", o->name,
-			o->voting - o->quorum, o->voters, plural);
+		fprintf(p->file, "%s: %d of %u voter%s may still fail", o->name, m->may_fail,
+			m->voters, plural);
 	}
 }
 

@@ -3,6 +3,7 @@
 #ifndef PAXOSCTL_OVERVIEW_H
 #define PAXOSCTL_OVERVIEW_H
 
+#include "logic/margin.h"
 #include "peer/status.h"
 
 #define NOT_KNOWN	UINT64_MAX
@@ -24,9 +25,7 @@ struct overview {
 	const char *name;
 	uint32_t self;		/* index of this host, 0 if it does not run the group */
 	uint64_t nodes;		/* those in the table, none if it does not run the group */
-	uint32_t voters;	/* 0 = not known */
-	uint32_t voting;	/* voters that take part */
-	uint32_t quorum;
+	struct margin margin;	/* without voters if it is not known */
 	struct row row[PAXOS_NODE_MAX];
 };
 

@@ -20,6 +20,7 @@
 #include "cluster.h"
 #include "health/health.h"
 #include "overview.h"
+#include "peer/census.h"
 #include "trim/trim.h"
 
 #define DEADLINE_MS	2500	/* a check watches a doubt for 2.2 s */
@@ -42,6 +43,7 @@ struct inquiry {
 	bool runs;
 	uint32_t self;
 	struct survey sv;
+	struct census census;
 	struct told from[PAXOS_NODE_MAX];
 };
 
@@ -79,17 +81,25 @@ static int ask_copy(struct ctl *ctl, struct inquiry *q, uint32_t i)
 	const struct paxosnl_member own = { .address = q->st.group.local };
 	const uint8_t *incarnation = i == q->self ? q->st.group.incarnation :
 						    q->sv.member[i].incarnation;
+	struct survey sv = q->sv;
+	struct holdings *h = &sv.reply[i].has;
 	struct store st = q->st;
-	struct holdings h;
+	struct trim_members m;
 	int rc;
 
 	st.nl = ctl->nl;
-	rc = ask_one(&st, i == q->self ? &own : &q->sv.member[i], HOLDINGS_COPY, &h);
+	rc = ask_one(&st, i == q->self ? &own : &sv.member[i], HOLDINGS_COPY, h);
 	if (rc && rc != -EPERM && i == q->self)
-		rc = holdings_read(&st, HOLDINGS_COPY, &h);
-	if (!rc && h.extended && !memcmp(h.incarnation, incarnation, sizeof(h.incarnation)))
-		q->from[i].copy = h.copy_instance ? COPY_YES :
-				  h.application ? COPY_NO : COPY_NO_APPLICATION;
+		rc = holdings_read(&st, HOLDINGS_COPY, h);
+	if (rc || !h->extended || memcmp(h->incarnation, incarnation, sizeof(h->incarnation)))
+		return 0;
+	sv.st = &st;
+	sv.answered = i == q->self ? 0 : 1ull << i;
+	m = survey_members(&sv, i == q->self ? h->copy_instance : 0, false);
+	if (trim_holders(&m, 0) >> i & 1)
+		q->from[i].copy = COPY_YES;
+	else
+		q->from[i].copy = h->application ? COPY_NO : COPY_NO_APPLICATION;
 	return 0;
 }
 
@@ -135,6 +145,8 @@ static int inquiry_begin(struct ctl *ctl, struct inquiry *q, const char *name, i
 	question_begin(ctl, q, q->self, busy, ask_self);
 	if (!q->runs)
 		return EXIT_DONE;
+	q->census = (struct census){ ctl->nl, name };
+	census_look(&q->census);
 	for_each_index(i, q->sv.listed)
 		question_begin(ctl, q, i, busy, ask_member);
 	for_each_index(i, q->sv.listed | 1ull << q->self)
@@ -148,6 +160,7 @@ struct view {
 	struct status own;
 	uint64_t prefix[PAXOS_NODE_MAX];
 	uint64_t highest;
+	uint64_t unconfirmed;	/* see &struct margin_facts */
 };
 
 static struct row *view_add(struct view *v, uint32_t i, const struct paxosnl_address *address,
@@ -184,6 +197,7 @@ static int view_member_cb(const struct paxosnl_member *m, void *view)
 			votes, m->node, "voter-silent", "no message for two seconds from node",
 			"repeat the command",
 		});
+		v->unconfirmed |= nodes_only(m->node);
 		return 0;
 	}
 	snprintf(r->module, sizeof(r->module), "%s", paxosnl_member_version(v->q->st.nl) ? : "");
@@ -194,8 +208,34 @@ static int view_member_cb(const struct paxosnl_member *m, void *view)
 	r->behind = m->lag;
 	v->prefix[m->node - 1] = m->prefix;
 	v->highest = MAX(v->highest, m->prefix);
-	v->o.voting += votes && m->state == PAXOS_STATE_VOTING && m->counts;
 	return 0;
+}
+
+/* The service runs the candidate. One that takes a connection and never answers hangs. */
+static bool lacks_service(const struct told *a)
+{
+	return a->error == -ECONNREFUSED || (a->round_trip && !a->error && !a->count);
+}
+
+/* Returns 0 or a negative errno. */
+static int view_count(struct ctl *ctl, struct view *v)
+{
+	const bool served = health_expects(ctl, v->o.name);
+	struct census *c = &v->q->census;
+	uint32_t i;
+	int rc;
+
+	for_each_index(i, v->o.nodes) {
+		if (v->o.row[i].status)
+			c->told[i] = status_told(v->o.row[i].status);
+		else if (served && lacks_service(&v->q->from[i]))
+			c->told[i] = TOLD_NO_SERVICE;
+	}
+	c->told[v->o.self] = status_told(&v->own);
+	rc = census_watch(c);
+	c->facts.unconfirmed = v->unconfirmed;
+	v->o.margin = margin_count(&c->facts);
+	return rc;
 }
 
 /* Add what the kernel knows, after the wait. Returns 0 or a negative errno. */
@@ -203,7 +243,7 @@ static int view_read(struct ctl *ctl, struct view *v)
 {
 	struct paxosnl_path path = { .size = sizeof(path) };
 	struct overview *o = &v->o;
-	bool application = false;
+	bool application = false, removed;
 	struct paxosnl_group g;
 	uint32_t i, leader;
 	int rc = paxosnl_group_get(ctl->nl, o->name, &g);
@@ -213,17 +253,16 @@ static int view_read(struct ctl *ctl, struct view *v)
 	paxosnl_group_path(ctl->nl, &path);
 	status_describe(&g, &v->own);
 	view_add(v, o->self, path.public_address.family ? &path.public_address : &g.local, g.role);
-	if (group_is_removed(ctl->nl, &g))
+	removed = group_is_removed(ctl->nl, &g);
+	if (removed)
 		o->row[o->self].role = "removed";
-	else if (g.has_identity)
-		o->voters = g.voters;
-	o->voting = g.state == PAXOS_STATE_VOTING && !g.why;
-	o->quorum = MAX(g.quorum_1, g.quorum_2);
 	v->prefix[o->self] = g.prefix;
-	rc = paxosnl_member_dump(ctl->nl, o->name, view_member_cb, v);
+	rc = paxosnl_member_dump(ctl->nl, o->name, view_member_cb, v) ? : view_count(ctl, v);
+	if (removed || !g.has_identity)
+		o->margin.voters = 0;
 	for_each_index(i, o->nodes) {
 		application |= o->row[i].copy > COPY_NO_APPLICATION;
-		if (o->row[i].behind != NOT_KNOWN || o->voting >= o->quorum)
+		if (o->row[i].behind != NOT_KNOWN || o->margin.may_fail >= 0)
 			o->row[o->self].behind = 0;
 	}
 	leader = leader_of(ctl, o->name);

@@ -86,12 +86,18 @@ int group_batch_member(const struct paxosnl_member *member, void *file);
 int member_vacate(struct ctl *ctl, const struct stored *s, uint64_t moving);
 int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout);
 
+/* quorum.c */
+
+int quorum_await_ready(struct ctl *ctl, const char *name, uint32_t node, bool votes, uint64_t end);
+bool quorum_knows_voters(struct ctl *ctl, const char *name, const struct paxosnl_group *group);
+int quorum_await_known(struct ctl *ctl, const char *name, uint64_t end);
+
 /* voters.c */
 
 bool voters_include(struct ctl *ctl, const char *name, uint32_t node);
 int voters_introduce(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
 int voters_record_move(struct ctl *ctl, const char *group, uint32_t timeout);
-int voters_set_fast(struct ctl *ctl, const char *group, bool fast, uint32_t timeout);
+int voters_set_fast(struct ctl *ctl, const char *group, bool fast, uint32_t timeout, bool forced);
 int voters_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout, bool forced);
 int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t role,
 		  uint32_t timeout);

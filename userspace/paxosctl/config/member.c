@@ -218,7 +218,7 @@ static int member_grow(struct ctl *ctl, struct paxosnl_member *member, uint32_t 
 	if (rc == EXIT_REFUSED && added)
 		paxosnl_member_del(ctl->nl, member->group, member->node);
 	if (rc || voters_include(ctl, member->group, member->node))
-		return rc;
+		return rc ? : quorum_await_known(ctl, member->group, end);
 	timeout = now_ms() < end ? (uint32_t)(end - now_ms()) : 0;
 	return voters_change(ctl, member->group, member->node, PAXOS_ROLE_VOTER, timeout);
 }
@@ -234,14 +234,18 @@ static int member_grow(struct ctl *ctl, struct paxosnl_member *member, uint32_t 
 int member_put(struct ctl *ctl, struct paxosnl_member *member, uint32_t timeout)
 {
 	const bool learner = member->role == PAXOS_ROLE_LEARNER;
+	const uint64_t end = now_ms() + timeout;
 	int rc;
 
 	if (member_is_self(ctl, member))
-		return voters_include(ctl, member->group, member->node) != learner ? EXIT_DONE :
+		return voters_include(ctl, member->group, member->node) != learner ?
+		       quorum_await_known(ctl, member->group, end) :
 		       voters_change(ctl, member->group, member->node, member->role, timeout);
 	rc = paxosnl_member_new(ctl->nl, member);
-	if (!rc || (rc == -EEXIST && member_is_there(ctl, member)))
+	if (!rc)
 		return EXIT_DONE;
+	if (rc == -EEXIST && member_is_there(ctl, member))
+		return quorum_await_known(ctl, member->group, end);
 	if ((rc == -EBUSY || rc == -EEXIST) && member_is_local(ctl, member->group))
 		return member_add_after_restart(ctl, member);
 	/* After "group init" the kernel refuses to add a voter, and a log entry must do it. */

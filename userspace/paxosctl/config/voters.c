@@ -25,13 +25,12 @@
  *	if @node is a voter already.
  * @moves: the change records the new address of this node, which is @node
  * @guards: the change is a removal, which is refused if it would take the last copy of something
- * @forced: the change does not wait for copies
+ * @forced: the change waits neither for copies nor for late voters
  * @timeout: longest time in ms for the change, and likewise for the copies
  * @checked: 1 + the membership for which the copies were checked, 0 = none
  * @end: time to give up, see now_ms()
  * @base: instance at which the old membership (the one before this change) was decided
- * @last: last instance for which the old membership is in force
- * @know: number of voters that know the new membership
+ * @watched: the voters were watched once
  * @submitted: the change is submitted, and the kernel has not reported its result yet
  * @waited: the kernel has refused the change for a passing reason
  * @instance: instance at which the change was decided, 0 = none yet
@@ -51,8 +50,7 @@ struct change {
 	uint64_t checked;
 	uint64_t end;
 	uint64_t base;
-	uint64_t last;
-	uint32_t know;
+	bool watched;
 	bool submitted;
 	bool waited;
 	uint64_t instance;
@@ -124,6 +122,8 @@ static bool change_is_done(const struct change *c, const struct paxosnl_group *g
 	if (c->moves)
 		return error == -EEXIST && !paxosnl_group_get(c->ctl->nl, c->group, &now) &&
 		       !now.moving;
+	if (error == -ENOENT && !c->role)
+		return true;
 	if (!c->instance && !(c->role ? c->waited && error == -EEXIST : error == -EINVAL))
 		return false;
 	if (group->node == c->node) {
@@ -136,34 +136,10 @@ static bool change_is_done(const struct change *c, const struct paxosnl_group *g
 	return c->role == PAXOS_ROLE_VOTER ? votes && member.state == PAXOS_STATE_VOTING : !votes;
 }
 
-static int change_count(const struct paxosnl_member *member, void *data)
-{
-	struct change *c = data;
-
-	c->know += member->role == PAXOS_ROLE_VOTER && member->saved >= c->last;
-	return 0;
-}
-
-/*
- * Does a quorum of the new voters know the change? The command must wait for that, because the
- * operator may turn off a removed node as soon as the command ends. If too few voters knew the
- * change by then, they could still need the removed node for a quorum, and the group could stop.
- */
-static bool change_is_known(struct change *c, const struct paxosnl_group *group)
-{
-	const uint32_t need = group->quorum_1 > group->quorum_2 ? group->quorum_1 :
-								  group->quorum_2;
-
-	c->last = c->instance + group->window - 1;
-	c->know = group->role == PAXOS_ROLE_VOTER &&
-		  (group->store != PAXOS_STORE_JOURNAL || group->saved >= c->last);
-	return !paxosnl_member_dump(c->ctl->nl, c->group, change_count, c) && c->know >= need;
-}
-
 static enum change_state change_look(struct change *c, const struct paxosnl_group *group)
 {
 	if (group->membership == c->instance)
-		return change_is_known(c, group) ? CHANGE_DONE : CHANGE_WAITS;
+		return quorum_knows_voters(c->ctl, c->group, group) ? CHANGE_DONE : CHANGE_WAITS;
 	if (group->membership > c->instance)
 		return CHANGE_VOID;
 	if (group->prefix < c->instance || group->next_membership)
@@ -227,6 +203,42 @@ static int change_prepare(struct change *c, struct paxosnl_group *group)
 	return rc;
 }
 
+/* The kernel counts a voter that is late or has a dead disk, so wait here for such a voter. */
+static int change_await_voters(struct change *c, const struct paxosnl_group *group)
+{
+	const uint64_t began = now_ms();
+	int rc;
+
+	if (c->forced || c->moves || c->introduces)
+		return EXIT_DONE;
+	/* The kernel refuses these, and says why. */
+	if (group->next_membership || (!c->node && group->fast == c->fast))
+		return EXIT_DONE;
+	rc = quorum_await_ready(c->ctl, c->group, c->node, c->role == PAXOS_ROLE_VOTER, c->end);
+	/* A change that is submitted without time for it would end with an unknown result. */
+	if (!c->watched)
+		c->end += now_ms() - began;
+	c->watched = true;
+	return rc;
+}
+
+/* Get the group, with a membership for which both checks have passed. */
+static int change_check(struct change *c, struct paxosnl_group *group)
+{
+	uint64_t membership;
+	int rc;
+
+	do {
+		rc = change_prepare(c, group) ? : change_await_voters(c, group);
+		if (rc)
+			return rc;
+		membership = group->membership;
+		if (paxosnl_group_get(c->ctl->nl, c->group, group))
+			return fail_kernel(c->ctl->nl, "group \"%s\"", c->group);
+	} while (group->membership != membership);
+	return EXIT_DONE;
+}
+
 static int change_run(struct change *c)
 {
 	enum change_state state = CHANGE_VOID;
@@ -238,7 +250,7 @@ static int change_run(struct change *c)
 	while (state == CHANGE_VOID) {
 		if (c->introduces && voters_include(c->ctl, c->group, c->node))
 			return EXIT_DONE;
-		error = change_prepare(c, &group);
+		error = change_check(c, &group);
 		if (error)
 			return error;
 		if (!c->node && !c->moves && !group.has_identity) {
@@ -257,13 +269,8 @@ static int change_run(struct change *c)
 		c->base = group.membership;
 		error = c->node ? paxosnl_member_role(c->events, c->group, c->node, c->role) :
 				  paxosnl_group_fast(c->events, c->group, c->fast);
-		/* An earlier command has removed the node, but a quorum may not know that yet. */
-		if (error == -ENOENT && c->node && !c->role) {
-			c->instance = group.membership;
-			goto decided;
-		}
 		if (error && change_is_done(c, &group, error))
-			return EXIT_DONE;
+			return quorum_await_known(c->ctl, c->group, c->end);
 		if (error && (!change_may_retry(error) || now_ms() >= c->end))
 			return fail_kernel(c->events, "cannot change %s of \"%s\"",
 					   change_name(c, name), c->group);
@@ -281,7 +288,6 @@ static int change_run(struct change *c)
 		/* Instance 0 means that the kernel does not know whether the change is decided. */
 		if (c->submitted || !c->instance)
 			return change_unknown(c);
-decided:
 		do {
 			if (now_ms() >= c->end)
 				return change_unknown(c);
@@ -374,12 +380,16 @@ int voters_record_move(struct ctl *ctl, const char *group, uint32_t timeout)
  * @group: name of the group
  * @fast: true to turn fast rounds on
  * @timeout: longest time in ms
+ * @forced: do not wait for late voters
  *
  * Return: an exit code.
  */
-int voters_set_fast(struct ctl *ctl, const char *group, bool fast, uint32_t timeout)
+int voters_set_fast(struct ctl *ctl, const char *group, bool fast, uint32_t timeout, bool forced)
 {
-	struct change c = { .ctl = ctl, .group = group, .fast = fast, .end = now_ms() + timeout };
+	struct change c = {
+		.ctl = ctl, .group = group, .fast = fast, .forced = forced,
+		.end = now_ms() + timeout,
+	};
 
 	return change_open_and_run(&c);
 }

@@ -154,7 +154,7 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	settings = group_has_changes(group, path);
 	if (!rc && !settings && !fast)
 		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key, encrypt, dscp, fwmark, local or fast");
-	if (!rc && group->force && !group->key && !group->local.family && !path->encrypt)
+	if (!rc && group->force && !group->key && !group->local.family && !path->encrypt && !fast)
 		rc = fail("\"force\" works only with \"key\" or \"local\", and with \"encrypt on\"");
 	if (!rc)
 		rc = ctl_open(ctl);
@@ -166,7 +166,7 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	if (!rc && encrypt)
 		encrypt_note(ctl, group->name);
 	if (!rc && fast)
-		rc = voters_set_fast(ctl, group->name, fast == 2, MOVE_TIMEOUT);
+		rc = voters_set_fast(ctl, group->name, fast == 2, MOVE_TIMEOUT, group->force);
 	if (rc || !group->trim_policy || !helper_is_missing(ctl, group->name))
 		return rc;
 	if (stored_exists(group->name))

@@ -4,6 +4,7 @@
 #define PAXOSCTL_GROUP_H
 
 #include "config/config.h"
+#include "logic/margin.h"
 
 /* group.c */
 
@@ -15,20 +16,24 @@ int do_group(struct ctl *ctl, int argc, char **argv);
 /* show.c */
 
 /**
- * struct group_missing - voters that do not vote now, bit N - 1 for node N
- * @silent: no HELLO has come from them for SILENT_MS
- * @lost: they are up but cannot vote, for example because they have lost their state
+ * struct group_voters - the voters of a group at one look
+ * @id: the group's id
+ * @silent: no HELLO has come from them for SILENT_MS, bit N - 1 for node N
+ * @lag: instances that each member lacked when its last HELLO came
+ * @facts: the rest
  */
-struct group_missing {
+struct group_voters {
+	uint32_t id;
 	uint64_t silent;
-	uint64_t lost;
+	uint64_t lag[PAXOS_NODE_MAX];
+	struct margin_facts facts;
 };
 
 int group_show(struct ctl *ctl, int argc, char **argv);
 bool group_would_lose_votes(const struct paxosnl_group *group);
 uint64_t group_silent_voters(struct ctl *ctl, const char *name);
 void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
-		 const struct group_missing *missing);
+		 const struct group_voters *voters);
 
 /* enlarge.c */
 

@@ -7,6 +7,7 @@
 
 #include "config/stored.h"
 #include "group.h"
+#include "netlink/nl.h"
 #include "trim/trim.h"
 
 /**
@@ -167,9 +168,18 @@ static int member_set(struct ctl *ctl, int argc, char **argv)
  */
 int member_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout)
 {
+	struct paxosnl_member member;
+	bool leaves;
+	int rc;
+
 	if (voters_include(ctl, group, node))
 		return voters_change(ctl, group, node, 0, timeout);
-	if (paxosnl_member_del(ctl->nl, group, node))
+	leaves = !paxosnl_member_get(ctl->nl, group, node, &member) && ctl->nl->member_leaves;
+	rc = leaves ? quorum_await_known(ctl, group, now_ms() + timeout) : EXIT_DONE;
+	if (rc)
+		return rc;
+	rc = paxosnl_member_del(ctl->nl, group, node);
+	if (rc && !(leaves && rc == -ENOENT))
 		return fail_kernel(ctl->nl, "cannot delete member %u of \"%s\"",
 				   node, group);
 	return EXIT_DONE;

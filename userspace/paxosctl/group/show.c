@@ -9,6 +9,7 @@
 
 #include "group.h"
 #include "netlink/nl.h"
+#include "peer/census.h"
 
 /*
  * Would this node lose useful votes if its group were deleted? That can happen only to a volatile
@@ -26,22 +27,20 @@ bool group_would_lose_votes(const struct paxosnl_group *group)
  * decide anything.
  */
 static void group_print_missing(struct print *p, const struct paxosnl_group *group,
-				const struct group_missing *missing)
+				const struct group_voters *voters)
 {
-	uint32_t quorum = group->quorum_1 > group->quorum_2 ? group->quorum_1 : group->quorum_2;
-	const uint64_t silent = missing->silent;
-	const uint32_t down = (uint32_t)__builtin_popcountll(silent | missing->lost);
-	const uint32_t up = group->voters > down ? group->voters - down : 0;
+	const int may_fail = margin_count(&voters->facts).may_fail;
+	const uint64_t silent = voters->silent;
 
-	if (group->state != PAXOS_STATE_CONFIGURED && up >= quorum) {
+	if (group->state != PAXOS_STATE_CONFIGURED && may_fail >= 0) {
 		print_break(p);
-		print_number(p, "may-fail", up == quorum && group->voters > 1 ?
+		print_number(p, "may-fail", !may_fail && group->voters > 1 ?
 			     "NO MORE VOTER MAY FAIL: voters that may fail" :
-			     "voters that may still fail", up - quorum);
+			     "voters that may still fail", (uint64_t)may_fail);
 	}
 	if (silent)
 		print_break(p);
-	print_nodes(p, "silent", up < quorum ?
+	print_nodes(p, "silent", may_fail < 0 ?
 		    "no quorum, nothing can be decided now: no message from voter node" :
 		    "no message from voter node", silent);
 }
@@ -125,10 +124,10 @@ static void group_print_encryption(struct print *p, const struct paxosnl *nl,
  * @ctl: the context
  * @nl: the handle that has just delivered @group
  * @group: the group
- * @missing: voters that do not vote now; NULL if not known
+ * @voters: its voters; NULL if not known
  */
 void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_group *group,
-		 const struct group_missing *missing)
+		 const struct group_voters *voters)
 {
 	struct print *p = &ctl->print;
 	bool more = p->json || ctl->statistics;
@@ -186,8 +185,8 @@ void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl
 		print_ballot(p, "promised", "promised", group->promised);
 		print_ballot(p, "highest", "highest", group->highest);
 	}
-	if (missing)
-		group_print_missing(p, group, missing);
+	if (voters)
+		group_print_missing(p, group, voters);
 	if (group->why) {
 		print_break(p);
 		print_string(p, "why", "this node cannot lead:", group->why);
@@ -195,26 +194,16 @@ void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl
 }
 
 /**
- * struct group_silent - voters of a group that do not vote now
- * @id: the group's id
- * @missing: these voters
- */
-struct group_silent {
-	uint32_t id;
-	struct group_missing missing;
-};
-
-/**
  * struct group_list - the groups that are shown
  * @ctl: the context
- * @silent: an entry for each group that has members
+ * @voters: an entry for each group that has members
  * @count: number of entries
- * @next: index where the next search begins; groups are looked up in the order of @silent
+ * @next: index where the next search begins; groups are looked up in the order of @voters
  * @shown: number of groups that were printed
  */
 struct group_list {
 	struct ctl *ctl;
-	struct group_silent *silent;
+	struct group_voters *voters;
 	size_t count;
 	size_t next;
 	size_t shown;
@@ -223,54 +212,65 @@ struct group_list {
 static int group_member_cb(const struct paxosnl_member *member, void *data)
 {
 	struct group_list *list = data;
-	struct group_silent *last = list->count ? &list->silent[list->count - 1] : NULL;
+	struct group_voters *last = list->count ? &list->voters[list->count - 1] : NULL;
 
 	if (!last || last->id != member->group_id) {
-		last = realloc(list->silent, (list->count + 1) * sizeof(*last));
+		last = realloc(list->voters, (list->count + 1) * sizeof(*last));
 		if (!last)
 			return -ENOMEM;
-		list->silent = last;
+		list->voters = last;
 		last += list->count++;
-		*last = (struct group_silent){ .id = member->group_id };
+		*last = (struct group_voters){ .id = member->group_id };
 	}
-	if (member->role != PAXOS_ROLE_VOTER)
-		return 0;
-	if (member_is_silent(member))
-		last->missing.silent |= 1ull << (member->node - 1);
-	else if (member->state == PAXOS_STATE_NON_VOTING)
-		last->missing.lost |= 1ull << (member->node - 1);
+	if (member->role == PAXOS_ROLE_VOTER && member_is_silent(member))
+		last->silent |= nodes_only(member->node);
+	last->lag[member->node - 1] = member->lag;
+	census_add_member(&last->facts, list->ctl->nl, member);
 	return 0;
 }
 
-static const struct group_silent *group_find_silent(struct group_list *list, uint32_t id)
+static const struct group_voters *group_find_voters(struct group_list *list, uint32_t id)
 {
-	static const struct group_silent none;
+	static const struct group_voters none;
 	size_t i;
 
 	for (i = 0; i < list->count; i++) {
-		const struct group_silent *silent =
-			&list->silent[(list->next + i) % list->count];
+		const struct group_voters *voters =
+			&list->voters[(list->next + i) % list->count];
 
-		if (silent->id != id)
+		if (voters->id != id)
 			continue;
 		list->next += i + 1;
-		return silent;
+		return voters;
 	}
 	return &none;
+}
+
+/* The command waits for no voter. In a busy group, a member's lag tells more than its prefix. */
+static void group_add_self(struct group_voters *voters, const struct paxosnl *nl,
+			   const struct paxosnl_group *group)
+{
+	struct margin_facts *f = &voters->facts;
+	uint32_t i;
+
+	for_each_index(i, f->up)
+		if (f->log[i].prefix + voters->lag[i] < group->prefix)
+			f->log[i].prefix = group->prefix - voters->lag[i];
+	census_add_self(f, nl, group);
+	f->glance = true;
 }
 
 static int group_show_one(const struct paxosnl_group *group, void *data)
 {
 	struct group_list *list = data;
-	struct group_missing missing = group_find_silent(list, group->id)->missing;
+	struct group_voters voters = *group_find_voters(list, group->id);
 	struct ctl *ctl = list->ctl;
 
-	if (group->state >= PAXOS_STATE_NON_VOTING && group->role == PAXOS_ROLE_VOTER)
-		missing.lost |= 1ull << (group->node - 1);
+	group_add_self(&voters, ctl->nl, group);
 	print_begin(&ctl->print);
 	if (ctl->all)
 		print_string(&ctl->print, "netns", "netns", ctl->netns);
-	group_print(ctl, ctl->nl, group, &missing);
+	group_print(ctl, ctl->nl, group, &voters);
 	print_end(&ctl->print);
 	list->shown++;
 	return 0;
@@ -337,7 +337,7 @@ static int group_show_list(struct ctl *ctl, const char *name)
 		warn_interrupted(ctl->nl);
 	if (!rc && !list.shown && !ctl->all)
 		note(ctl, "no groups in this network namespace, try \"paxosctl -a group show\"");
-	free(list.silent);
+	free(list.voters);
 	return rc;
 }
 
@@ -381,7 +381,7 @@ uint64_t group_silent_voters(struct ctl *ctl, const char *name)
 	uint64_t nodes = 0;
 
 	if (!paxosnl_member_dump(ctl->nl, name, group_member_cb, &list) && list.count)
-		nodes = list.silent->missing.silent;
-	free(list.silent);
+		nodes = list.voters->silent;
+	free(list.voters);
 	return nodes;
 }

@@ -171,7 +171,10 @@ static int sync_group(struct ctl *ctl, struct stored *w, bool keep)
 	if (!rc && !keep && want->role != have.role)
 		rc = voters_change(ctl, want->name, want->node, want->role, CHANGE_TIMEOUT);
 	rc = rc ? : sync_members(ctl, w, PAXOS_ROLE_LEARNER, keep, &have);
-	return rc || keep ? rc : sync_remove_others(ctl, w);
+	if (rc || keep)
+		return rc;
+	return sync_remove_others(ctl, w) ? :
+	       quorum_await_known(ctl, want->name, now_ms() + CHANGE_TIMEOUT);
 }
 
 /**

@@ -4,6 +4,7 @@
 #define PAXOSCTL_CHECK_H
 
 #include "logic/health.h"
+#include "peer/census.h"
 #include "snapshot/snapshot.h"
 #include "util/report.h"
 
@@ -17,7 +18,7 @@ enum finding_kind {
 	IS_NO_SERVICE, IS_SERVICE_ERROR, IS_ENDED_ERROR, IS_UNCHECKED, IS_NO_REPORTS,
 	IS_ADDRESS_GONE, IS_ADDRESS_OLD, IS_KV_DOWN, IS_NO_REAL_TIME, IS_ENCRYPT_DIFFERS,
 	IS_FEW_VOTERS, IS_LINK_DOWN, IS_NO_ROUTE, IS_CONNTRACK_FULL, IS_SEND_DROPPED, IS_ELECTIONS,
-	IS_LEADER_FAR, IS_BROKEN_OFFLOAD, IS_PATH_LOSS, IS_QUEUE_DROPS,
+	IS_LEADER_FAR, IS_BROKEN_OFFLOAD, IS_PATH_LOSS, IS_QUEUE_DROPS, IS_DISK_FAILS,
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
@@ -51,22 +52,24 @@ struct finding {
  * struct watch - what the looks of one check have seen; bit N - 1 is node N
  * @doubts: the last look has found a fault that a busy group also shows for moments
  * @target: the highest decided prefix that a member had reported at the first look
- * @prefix: this node's decided prefix at the previous look
- * @trim: its trim point at the first look
+ * @trim: this node's trim point at the first look
  * @led: the group has had a leader
  * @fetched: this node has caught up
  * @trimmed: its log has had room, or was trimmed
- * @near: the voters that have been close behind it
+ * @glance: there is only one look, which must not wait
+ * @asked: the members that were asked about their journals
+ * @census: the voters
  */
 struct watch {
 	bool doubts;
 	uint64_t target;
-	uint64_t prefix;
 	uint64_t trim;
 	bool led;
 	bool fetched;
 	bool trimmed;
-	uint64_t near;
+	bool glance;
+	uint64_t asked;
+	struct census census;
 };
 
 /**
@@ -89,6 +92,7 @@ struct sends {
  * @stored: the service has a configuration for it, or this user cannot tell
  * @hidden: this user cannot read the node's directory
  * @offline: the node has not read its journal, and so knows nothing else
+ * @disk_hangs: reading the node's files may never end
  * @failing: an earlier group of the same command has a fault
  * @skips_alarms: an alarm of an application is only a warning
  * @st: the group and its directory
@@ -118,6 +122,7 @@ struct health {
 	bool stored;
 	bool hidden;
 	bool offline;
+	bool disk_hangs;
 	bool failing;
 	bool skips_alarms;
 	struct store st;
@@ -159,6 +164,10 @@ void check_node(struct health *h);
 void check_log(struct health *h);
 void check_members(struct health *h);
 void check_leader(struct health *h);
+void check_recovery(struct health *h);
+bool check_disk(struct health *h);
+
+void disk_probe(struct paxosnl *nl, const char *name);
 
 bool sends_read(const struct health *h, struct sends *s);
 void check_network(struct health *h);

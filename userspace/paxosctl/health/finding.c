@@ -41,7 +41,10 @@ static const struct {
 		"mend the cause, then run \"paxosctl group stop %g\" and \"paxosctl service reload\"; if the journal is lost, follow \"Replace a disk\" in the manual instead",
 		"mend the cause, then stop and start the group; if the journal is lost, follow \"Replace a journal\" in the manual instead"
 	},
-	[IS_DISK_HANGS] = { "disk-hangs", "see \"dmesg\"; the node goes on when the disk does" },
+	[IS_DISK_HANGS] = { "disk-hangs", DISK_HANGS_REMEDY },
+	[IS_DISK_FAILS] = { "disk-fails",
+		"see \"dmesg\", and stop no other host; the fault ends when the disk works; if the disk is lost, "
+		REPLACE },
 	[IS_NO_VOTE] = { "no-vote",
 		"wait, or run \"paxosctl member replace %g node %i\" on a voter" },
 	[IS_MOVING] = { "moving",

@@ -17,7 +17,6 @@
 #include "peer/status.h"
 
 /* Times are in ms. */
-#define WATCH_MS	2200	/* a doubt must last so long; each member sends two HELLOs */
 #define WATCH_PAUSE	100
 
 static bool skips_alarms;
@@ -27,12 +26,12 @@ static bool skips_alarms;
 /* Look until no doubt is left. Returns 0 or the negative errno of the request for the group. */
 static int health_watch(struct health *h)
 {
-	const uint64_t end = now_ms() + WATCH_MS;
+	const uint64_t end = now_ms() + MARGIN_WATCH_MS;
 	struct paxosnl_group *g = &h->st.group;
 	int error = store_init(&h->st, h->ctl->nl, h->name);
 
 	h->hidden = !error && access(h->st.dir, X_OK) && errno == EACCES;
-	h->watch = (struct watch){ .prefix = g->prefix, .trim = g->trim };
+	h->watch = (struct watch){ .trim = g->trim };
 	if (!error)
 		sends_read(h, &h->sends);
 	/* Only this request gets the texts of the group. */
@@ -46,10 +45,11 @@ static int health_watch(struct health *h)
 		check_node(h);
 		if (h->offline)
 			break;
-		check_log(h);
+		h->disk_hangs = check_disk(h);
+		if (!h->disk_hangs)
+			check_log(h);
 		check_leader(h);
 		check_members(h);
-		h->watch.prefix = g->prefix;
 		if (!h->watch.doubts || now_ms() >= end)
 			break;
 		poll(NULL, 0, WATCH_PAUSE);
@@ -99,6 +99,8 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 	check_with_history(&h);
 	check_drops(&h);
 	check_paths(&h);
+	if (h.disk_hangs)
+		return &h;
 	if (!h.hidden && !h.offline) {
 		check_tcp(&h);
 		check_state(&h);
@@ -397,11 +399,12 @@ void health_glance(struct ctl *ctl, const char *name, struct status *s)
 	size_t i;
 
 	h.stored = health_expects(ctl, name);
-	h.watch = (struct watch){ .fetched = true, .near = UINT64_MAX };
+	h.watch = (struct watch){ .fetched = true, .glance = true };
 	if (store_init(&h.st, ctl->nl, name))
 		return;
 	paxosnl_group_path(ctl->nl, &h.path);
 	check_node(&h);
+	check_disk(&h);
 	check_leader(&h);
 	/* For a filling log, check_members() would read the node's directory. */
 	h.st.group.log_used = 0;
@@ -453,6 +456,7 @@ int health_report(struct ctl *ctl, const char *name)
 	versions_find_files(&module, "");
 	if (*module.file)
 		report_module();
+	disk_probe(ctl->nl, name);
 	h = health_check(ctl, name, &module, stored_exists(name), false, &error);
 	if (!h)
 		return group_is_gone(error) ? EXIT_DONE :

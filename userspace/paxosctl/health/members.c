@@ -18,36 +18,43 @@ struct look {
 	uint64_t highest;
 };
 
+static void found_late(struct health *h, const struct paxosnl_member *member,
+		       enum voter_state state)
+{
+	const struct paxosnl_group *g = &h->st.group;
+	const char *how = "behind, and takes no entries";
+
+	if (member->prefix < g->trim)
+		how = "far behind, and may need a snapshot";
+	else if (state == VOTER_BEHIND || member->lag >= g->window)
+		how = "far behind, so that it cannot vote";
+	found_doubt(h, IS_VOTER_BEHIND, member->node, "%s: voter node", how);
+}
+
 static void check_voter(struct look *s, const struct paxosnl_member *member)
 {
-	struct paxosnl_member_status status = { .size = sizeof(status) };
 	const uint32_t node = member->node;
 	const uint64_t bit = 1ull << (node - 1);
 	struct health *h = s->h;
+	const enum voter_state state = margin_state(&h->watch.census.facts, node - 1);
 
-	/* A member's prefix is up to a second old, but it is fresh at one of the looks. */
-	if (member->lag <= h->st.group.window ||
-	    member->prefix + h->st.group.window >= h->watch.prefix)
-		h->watch.near |= bit;
 	if (s->awaited & bit)
 		found_fault(h, IS_TRIM_WAITS, node,
 			    "the first trim waits for a host that may have an application: %s: voter node",
 			    member_is_silent(member) ?
 			    "start it, or run \"paxosctl log trim\" once if it has none" :
 			    "start its helper, and allow TCP at the group's port");
-	if (member_is_silent(member))
+	if (state == VOTER_SILENT)
 		found_fault(h, h->st.group.key_missing & bit ? IS_OTHER_KEY : IS_VOTER_SILENT, node,
 			    "no message from voter node");
-	else if (!paxosnl_member_status(h->st.nl, &status) && status.no_journal)
+	else if (state == VOTER_NO_JOURNAL)
 		found_fault(h, IS_VOTER_DISK, node,
 			    "its disk hangs, or it cannot use its journal: voter node");
-	else if (member->state != PAXOS_STATE_VOTING || !member->counts)
+	else if (state == VOTER_NO_VOTE)
 		found_fault(h, IS_VOTER_NO_VOTE, node,
 			    "no vote yet, or its state was lost: voter node");
-	else if (!(h->watch.near & bit))
-		found_doubt(h, IS_VOTER_BEHIND, node, "far behind, %s: voter node",
-			    member->prefix < h->st.group.trim ? "and may need a snapshot" :
-								"so that it cannot vote");
+	else if (state >= VOTER_NEEDS_SNAPSHOT && !h->watch.glance)
+		found_late(h, member, state);
 }
 
 static int check_member_cb(const struct paxosnl_member *member, void *data)
@@ -100,15 +107,18 @@ void check_members(struct health *h)
 	h->members = 0;
 	h->voters = 0;
 	h->silent = 0;
-	if (group_filling(g) && store_needs_answers(&h->st))
+	w->census.nl = h->st.nl;
+	w->census.name = h->name;
+	if (group_filling(g) && !h->disk_hangs && store_needs_answers(&h->st))
 		s.awaited = store_answers(&h->st).awaited;
-	if (paxosnl_member_dump(h->st.nl, h->name, check_member_cb, &s))
+	if (census_look(&w->census) || paxosnl_member_dump(h->st.nl, h->name, check_member_cb, &s))
 		found_fault(h, IS_UNREADABLE, 0, "cannot read the list of members");
 	/* A busy node is always a little behind some member, but reaches that point in a moment. */
 	w->target = w->target ? : s.highest;
 	w->fetched |= g->prefix >= MIN(w->target, s.highest) && g->prefix + g->window >= s.highest;
 	if (g->has_identity && !g->needs_snapshot && !w->fetched)
 		found_doubt(h, IS_FETCHING, 0, "this node is still fetching the log");
+	check_recovery(h);
 }
 
 /*

@@ -135,7 +135,10 @@ int answer_member(struct transfer *t, struct store *st, const struct transfer_he
 	if (t->stranger)
 		return -EPERM;
 	if (be64toh(want.state) == WANT_STATUS) {
-		status_answer(t, st);
+		if (be64toh(want.least) == STATUS_OF_JOURNAL)
+			status_answer_journal(t, st);
+		else
+			status_answer(t, st);
 		return 0;
 	}
 	if (be64toh(want.state) == WANT_ANSWER)

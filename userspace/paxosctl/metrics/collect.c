@@ -13,6 +13,7 @@
 #include <sys/param.h>
 
 #include "metrics.h"
+#include "peer/census.h"
 #include "util/report.h"
 
 #define LABELS_MAX	128	/* bytes */
@@ -93,7 +94,7 @@ static const struct {
  * @nl: the handle
  * @samples: for each metric, a stream in memory
  * @group: name of the present group; the kernel allows no character that would need an escape
- * @voting: its voters that vote
+ * @facts: what is known of its voters
  * @highest: the highest decided prefix of its nodes that are up
  * @key_missing: its members that lack this node's key, bit N - 1 for node N
  */
@@ -105,7 +106,7 @@ struct collection {
 		size_t length;
 	} samples[METRICS];
 	const char *group;
-	uint32_t voting;
+	const struct margin_facts *facts;
 	uint64_t highest;
 	uint64_t key_missing;
 };
@@ -176,9 +177,11 @@ static int collect_counter(const struct paxosnl_counter *counter, void *data)
 static int collect_member(const struct paxosnl_member *member, void *data)
 {
 	const bool up = !member_is_silent(member) && !member->stranger;
-	const bool votes = up && member->counts && member->state == PAXOS_STATE_VOTING;
 	struct paxosnl_member_status status = { .size = sizeof(status) };
 	struct collection *c = data;
+	/* A slow voter of a saturated group is behind for long, and is no reason for an alert. */
+	const bool votes = member->role == PAXOS_ROLE_VOTER &&
+			   margin_state(c->facts, member->node - 1) <= VOTER_BEHIND;
 	char labels[LABELS_MAX];
 
 	snprintf(labels, sizeof(labels), ",member=\"%u\",role=\"%s\"", member->node,
@@ -191,7 +194,6 @@ static int collect_member(const struct paxosnl_member *member, void *data)
 	sample(c, MEMBER_LAG, labels, member->lag);
 	if (!paxosnl_member_status(c->nl, &status) && status.has_round_trip)
 		sample_seconds(c, ROUND_TRIP, "", labels, status.round_trip);
-	c->voting += votes;
 	c->highest = MAX(c->highest, member->prefix);
 	return 0;
 }
@@ -231,23 +233,23 @@ static int collect_leader(struct collection *c)
 	return 0;
 }
 
-static int collect_group(struct collection *c, const char *name)
+static int collect_group(struct collection *c, struct census *census)
 {
+	const char *name = census->name;
 	struct paxosnl_group g;
-	int rc = paxosnl_group_get(c->nl, name, &g);
+	int rc = census_watch(census) ? : paxosnl_group_get(c->nl, name, &g);
 
 	if (rc)
 		return rc;
 	c->group = name;
-	c->voting = g.state == PAXOS_STATE_VOTING;
+	c->facts = &census->facts;
 	c->highest = g.prefix;
 	c->key_missing = g.key_missing;
 	collect_state(c, &g);
 	rc = paxosnl_member_dump(c->nl, name, collect_member, c);
 	if (rc)
 		return rc;
-	fprintf(sample_begin(c, MAY_FAIL, "", ""), "%d\n",
-		(int)c->voting - (int)MAX(g.quorum_1, g.quorum_2));
+	fprintf(sample_begin(c, MAY_FAIL, "", ""), "%d\n", margin_count(c->facts).may_fail);
 	sample(c, LAG, "", c->highest - g.prefix);
 	return collect_leader(c) ? : paxosnl_histogram_get(c->nl, name, collect_histogram, c);
 }
@@ -256,11 +258,17 @@ static void collect_verdict(const char *group, const struct verdict *v, void *da
 {
 	struct collection *c = data;
 	char labels[LABELS_MAX];
-	bool healthy = true;
+	const struct disk_report disk = report_read_disk(group);
+	const bool hangs = disk_report_hangs(&disk);
+	bool healthy = !hangs;
 	uint32_t i;
 
 	c->group = group;
+	if (hangs)
+		sample(c, FINDING, ",id=\"" DISK_HANGS_ID "\",level=\"fault\"", 1);
 	for (i = 0; i < v->count; i++) {
+		if (hangs && !strcmp(v->finding[i].id, DISK_HANGS_ID))
+			continue;
 		snprintf(labels, sizeof(labels), ",id=\"%s\",level=\"%s\"", v->finding[i].id,
 			 v->finding[i].fault ? "fault" : "warning");
 		sample(c, FINDING, labels, 1);
@@ -270,14 +278,31 @@ static void collect_verdict(const char *group, const struct verdict *v, void *da
 	sample_seconds(c, CHECK_AGE, "", "", 1000 * (now_ms() - v->time));
 }
 
+/* All groups get their first look at once, so that the waits for late voters do not add up. */
+static int collect_groups(struct collection *c, json_t *names)
+{
+	const size_t count = json_array_size(names);
+	struct census *census = calloc(count + 1, sizeof(*census));
+	int rc = 0;
+	size_t i;
+
+	if (!census)
+		return -ENOMEM;
+	for (i = 0; i < count; i++) {
+		census[i] = (struct census){ c->nl, json_string_value(json_array_get(names, i)) };
+		census_look(&census[i]);
+	}
+	for (i = 0; i < count && (!rc || group_is_gone(rc)); i++)
+		rc = collect_group(c, &census[i]);
+	free(census);
+	return rc;
+}
+
 static int collect_all(struct collection *c)
 {
 	json_t *names = json_array();
-	int rc = group_names(c->nl, names);
-	size_t i;
+	const int rc = group_names(c->nl, names) ? : collect_groups(c, names);
 
-	for (i = 0; i < json_array_size(names) && (!rc || group_is_gone(rc)); i++)
-		rc = collect_group(c, json_string_value(json_array_get(names, i)));
 	json_decref(names);
 	report_each_verdict(collect_verdict, c);
 	return rc && !group_is_gone(rc) ? rc : paxosnl_counter_dump(c->nl, collect_counter, c);
@@ -295,7 +320,7 @@ int metrics_print(struct paxosnl *nl, const char *group, FILE *file)
 		rc = c.samples[m].file ? 0 : -ENOMEM;
 	}
 	if (!rc && group)
-		rc = collect_group(&c, group) ? :
+		rc = collect_group(&c, &(struct census){ nl, group }) ? :
 		     paxosnl_counter_get(nl, group, collect_counter, &c);
 	else if (!rc)
 		rc = collect_all(&c);

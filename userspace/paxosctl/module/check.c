@@ -12,10 +12,13 @@
 #include <unistd.h>
 
 #include "group/group.h"
+#include "peer/census.h"
 #include "reload.h"
 #include "service/service.h"
 
 #define CHANNEL_LINK	"anon_inode:[paxos]"
+#define CATCH_UP_MS	500
+#define VOTES_TEXT	(PAXOS_NODE_MAX * 64)
 
 #define obstacle(r, ...)	((r)->obstacles++, fail(__VA_ARGS__))
 
@@ -189,76 +192,63 @@ void check_channels(struct reload *r)
 		closedir(dir);
 }
 
-/**
- * struct census - the voters that a group has without this host
- * @group: the group at present
- * @age: a HELLO that is older than this, in ms, came before the check began
- * @here: the nodes of the group that run on this host, bit N - 1 for node N
- * @able: number of other voters that can decide
- * @unable: text that names the other voters, each with its reason
- */
-struct census {
-	struct paxosnl_group group;
-	uint64_t age;
-	uint64_t here;
-	uint32_t able;
-	char unable[PAXOS_VOTERS_MAX * 48];
-};
-
-static int census_member(const struct paxosnl_member *member, void *data)
+/* Get the nodes of the group of @g that run on this host. */
+static uint64_t nodes_here(const struct reload *r, const struct local *g)
 {
-	const uint64_t bit = 1ull << (member->node - 1);
-	struct census *c = data;
-	const size_t used = strlen(c->unable);
-	const char *why = NULL;
-
-	if (member->role != PAXOS_ROLE_VOTER)
-		return 0;
-	if (c->here & bit)
-		why = "is on this host too";
-	else if (c->group.key_missing & bit)
-		why = "has another key";
-	else if (!member->has_heard || member->heard > c->age)
-		why = "is silent";
-	else if (member->state != PAXOS_STATE_VOTING || !member->counts)
-		why = "does not vote";
-	else if (member->lag > c->group.window)
-		why = "is far behind";
-	if (why)
-		snprintf(c->unable + used, sizeof(c->unable) - used, ", node %u %s", member->node,
-			 why);
-	c->able += !why;
-	return 0;
-}
-
-/* An election needs quorum 1, and a decision needs quorum 2. */
-static uint32_t census_need(const struct census *c)
-{
-	return MAX(c->group.quorum_1, c->group.quorum_2);
-}
-
-/* Returns true if the group goes on without this host, or has not started. */
-static bool census_take(struct reload *r, const struct local *g, uint64_t began, struct census *c)
-{
-	struct paxosnl *nl = host_enter(r, g);
 	const struct local *other;
+	uint64_t here = 0;
 
-	*c = (struct census){ .age = now_ms() - began };
 	for (other = r->groups; other; other = other->next)
 		if (other->group.id == g->group.id &&
 		    !memcmp(other->group.identity, g->group.identity, sizeof(g->group.identity)))
-			c->here |= 1ull << (other->group.node - 1);
-	if (!nl || paxosnl_group_get(nl, g->name, &c->group) ||
-	    paxosnl_member_dump(nl, g->name, census_member, c)) {
-		c->group = g->group;
-		snprintf(c->unable, sizeof(c->unable), ", its members cannot be read");
+			here |= nodes_only(other->group.node);
+	return here;
+}
+
+/* A member that lacks the newest key could not answer this node after its start. */
+static bool goes_on_without(const struct census *c, uint64_t here)
+{
+	return !c->group.next_membership &&
+	       (!c->group.has_identity || margin_spares(&c->facts, here | c->group.key_missing));
+}
+
+/* Returns false if the group cannot be read. */
+static bool watch_voters(struct reload *r, struct census *c, uint64_t here)
+{
+	/* The groups share the wait for HELLOs, but a busy voter always needs a moment. */
+	const uint64_t end = MAX(c->began + SILENT_MS, now_ms() + CATCH_UP_MS);
+
+	if (!c->nl || census_look(c))
 		return false;
+	census_ask_journals(c, c->facts.present.nodes & ~here);
+	do {
+		if (census_look(c))
+			return false;
+	} while (!goes_on_without(c, here) && now_ms() < end && host_pause(r, POLL_MS));
+	return true;
+}
+
+/* Say how many votes the group has without this host, and why the other voters do not count. */
+static void describe_votes(const struct census *c, uint64_t here, char text[VOTES_TEXT])
+{
+	const struct margin_facts *f = &c->facts;
+	const uint64_t others = f->present.nodes & ~nodes_only(c->group.node);
+	const uint64_t usable = others & ~here & ~c->group.key_missing;
+	int used = sprintf(text, "%u of %u votes%s",
+			   nodes_count(usable & margin_nodes(f, VOTER_CATCHES_UP)),
+			   margin_quorum(&f->present),
+			   c->group.next_membership ? ", a change of the voters is under way" : "");
+	uint32_t i;
+
+	for_each_index(i, others & ~(usable & margin_nodes(f, VOTER_READY))) {
+		const char *why = census_explain(c, i);
+
+		if (here >> i & 1)
+			why = "is on this host too";
+		else if (c->group.key_missing >> i & 1)
+			why = "has another key";
+		used += sprintf(text + used, ", node %u %s", i + 1, why);
 	}
-	if (c->group.next_membership) {
-		snprintf(c->unable, sizeof(c->unable), ", a change of the voters is under way");
-		return false;
-	}
-	return !c->group.has_identity || c->able >= census_need(c);
 }
 
 static bool is_voteless(const struct paxosnl_group *group)
@@ -275,11 +265,16 @@ void check_quorum(struct reload *r, struct local *g, uint64_t began)
 {
 	const char *remedy = "add \"force\" to let it pause";
 	bool may_force = true;
-	struct census c;
+	struct census c = { host_enter(r, g), g->name, .confirms = true, .began = began };
+	char votes[VOTES_TEXT] = "its members cannot be read";
+	const uint64_t here = nodes_here(r, g);
+	const bool known = watch_voters(r, &c, here);
 
-	do {
-		g->quorum = census_take(r, g, began, &c);
-	} while (!g->quorum && c.age < SILENT_MS && host_pause(r, POLL_MS));
+	g->quorum = known && goes_on_without(&c, here);
+	if (known)
+		describe_votes(&c, here, votes);
+	else
+		c.group = g->group;
 	if (r->interrupted)
 		return;
 	g->loses_votes = group_would_lose_votes(&c.group);
@@ -294,8 +289,7 @@ void check_quorum(struct reload *r, struct local *g, uint64_t began)
 		may_force = false;
 	}
 	if (!g->quorum && !(r->force && may_force))
-		obstacle(r, "%s has no quorum without this host (%u of %u votes%s): %s", g->label,
-			 c.able, census_need(&c), c.unable, remedy);
+		obstacle(r, "%s has no quorum without this host (%s): %s", g->label, votes, remedy);
 }
 
 void check_quorums(struct reload *r)

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "ask.h"
-#include "transfer.h"
+#include "status.h"
 
 #define PRESENCE_MS	3500	/* longest wait for all hosts, in which a SYN is repeated twice */
 #define PRESENCE_TRIES	3	/* a helper that is busy with other strangers closes, too */
@@ -24,6 +24,7 @@
 
 struct call {
 	struct transfer t;
+	uint32_t node;
 	enum { CONNECTING, GREETING, ASKING, ENDED } step;
 	uint64_t due;
 	int spare;	/* the latest further attempt to connect, negative = none */
@@ -134,9 +135,19 @@ uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_N
 
 static int call_patience(const struct call *c, uint64_t want, uint64_t least)
 {
-	if (want == WANT_ANSWER)
+	if (want != WANT_HOLDINGS)
 		return SEARCH_S;
 	return c->step == ASKING && least < HOLDINGS_QUICK ? VERIFY_S : HOLDINGS_S;
+}
+
+static int call_get_status(struct call *c, struct reply *r)
+{
+	struct status s;
+	const int rc = status_receive(&c->t, c->node, &s);
+
+	if (!rc)
+		r->number = status_told(&s);
+	return rc;
 }
 
 /* The source sends each message in one piece, so a step that poll() has allowed does not wait. */
@@ -153,6 +164,8 @@ static int call_step(struct call *c, struct store *st, uint64_t want, uint64_t l
 	default:
 		if (want == WANT_HOLDINGS)
 			return transfer_get_holdings(&c->t, least >= HOLDINGS_QUICK, &r->has);
+		if (want == WANT_STATUS)
+			return call_get_status(c, r);
 		return transfer_get(&c->t, &r->number, sizeof(r->number));
 	}
 }
@@ -200,7 +213,7 @@ void ask_all(struct store *st, const struct paxosnl_member *member, uint64_t who
 	for_each_index(i, whom) {
 		const int fd = tcp_connect_begin(&(struct tcp_caller){ st }, &member[i].address);
 
-		call[i] = (struct call){ .t.fd = fd, .spare = -1 };
+		call[i] = (struct call){ .t.fd = fd, .node = member[i].node, .spare = -1 };
 		reply[i] = (struct reply){ MIN(fd, 0), 0, { member[i].trim, member[i].prefix } };
 		whom &= ~((uint64_t)(fd < 0) << i);
 	}

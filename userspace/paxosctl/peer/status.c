@@ -21,9 +21,22 @@
 
 #define STATUS_HEAD	offsetof(struct status, finding)
 
+/* The faults of a log that is not trimmed have several ids, but begin so in each release. */
+#define FILLING		"the log is filling"
+
 struct stored_status {
 	uint64_t began;
 	struct status status;
+};
+
+static const struct {
+	const char *id;
+	uint32_t told;
+} told_by[] = {
+	{ "journal-bad", TOLD_ROLLED_BACK },
+	{ "disk-fails", TOLD_BAD_DISK },
+	{ DISK_HANGS_ID, TOLD_BAD_DISK },
+	{ "no-service", TOLD_NO_SERVICE },
 };
 
 static pid_t service;
@@ -131,13 +144,45 @@ void status_load(const char *group, struct status *s, uint64_t asked)
 	struct stored_status file = { 0 };
 	const size_t length = report_read_status(group, &file, sizeof(file));
 	const uint64_t age = now_ms() - file.began;
+	const struct disk_report disk = report_read_disk(group);
 
+	if (disk_report_hangs(&disk)) {
+		*s = (struct status){ .age = 0 };
+		return status_add(s, &(struct status_finding){
+			true, 0, DISK_HANGS_ID, DISK_HANGS_TEXT, DISK_HANGS_REMEDY,
+		});
+	}
 	*s = file.status;
 	if (length < sizeof(file.began) || status_decode(s, length - sizeof(file.began)) ||
 	    age > CHECK_LASTS)
 		*s = (struct status){ .age = STATUS_NONE };
 	else
 		s->age = file.began >= asked ? 0 : (uint32_t)MAX(age, 1);
+}
+
+uint32_t status_told(const struct status *s)
+{
+	uint32_t n, k, told = 0;
+
+	for (n = 0; n < s->count; n++) {
+		if (!strncmp(s->finding[n].text, FILLING, strlen(FILLING)))
+			told |= TOLD_FULL;
+		for (k = 0; k < ARRAY_SIZE(told_by); k++)
+			if (!strcmp(s->finding[n].id, told_by[k].id))
+				told |= told_by[k].told;
+	}
+	return told;
+}
+
+/* Get the TOLD_* of this node's journal. @g is the last group that @nl has got. */
+uint32_t status_own_journal(const struct paxosnl *nl, const char *name,
+			    const struct paxosnl_group *g)
+{
+	const struct disk_report disk = report_read_disk(name);
+
+	if (group_cause(nl, g) == PAXOS_CAUSE_JOURNAL_BAD)
+		return TOLD_ROLLED_BACK;
+	return disk.error || disk_report_hangs(&disk) ? TOLD_BAD_DISK : 0;
 }
 
 /* The helper is a job of this process. */
@@ -170,6 +215,23 @@ void status_answer(struct transfer *t, struct store *st)
 		status_load(st->name, &s, asked);
 	} while (checks && s.age && now_ms() < asked + CHECK_WAIT &&
 		 !poll(&(struct pollfd){ t->fd, POLLIN }, 1, CHECK_PAUSE));
+	status_send(t, st, &s);
+}
+
+/* The checks of the members ask this, so a check for the answer would make them ask for ever. */
+void status_answer_journal(struct transfer *t, struct store *st)
+{
+	struct status s = { .finding[0].fault = true };
+	struct paxosnl_group g;
+	uint32_t told, k;
+
+	if (paxosnl_group_get(st->nl, st->name, &g))
+		return;
+	told = status_own_journal(st->nl, st->name, &g);
+	for (k = 0; k < ARRAY_SIZE(told_by) && !s.count; k++)
+		if (told_by[k].told == told)
+			snprintf(s.finding[s.count++].id, sizeof(s.finding->id), "%s",
+				 told_by[k].id);
 	status_send(t, st, &s);
 }
 

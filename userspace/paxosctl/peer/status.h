@@ -11,6 +11,15 @@
 /* Asks the service for a check. The signal's value is the id of the group. */
 #define STATUS_SIGNAL	SIGRTMIN
 
+/* As @least of WANT_STATUS: answer once, with the faults of the journal, and make no check. */
+#define STATUS_OF_JOURNAL	(LEAST_BIAS + 1)
+
+/* The findings of a host that matter for its vote, and that no HELLO tells. */
+#define TOLD_ROLLED_BACK	1u
+#define TOLD_BAD_DISK		2u
+#define TOLD_FULL		4u
+#define TOLD_NO_SERVICE		8u
+
 struct status_finding {
 	uint32_t fault;		/* 0 = a warning */
 	uint32_t node;		/* the member whose id ends @text, 0 = none */
@@ -40,8 +49,13 @@ void status_describe(const struct paxosnl_group *g, struct status *s);
 void status_store(const char *group, struct status *s, uint64_t began);
 void status_load(const char *group, struct status *s, uint64_t asked);
 
+uint32_t status_told(const struct status *s);
+uint32_t status_own_journal(const struct paxosnl *nl, const char *name,
+			    const struct paxosnl_group *g);
+
 void status_set_service(pid_t pid);
 void status_answer(struct transfer *t, struct store *st);
+void status_answer_journal(struct transfer *t, struct store *st);
 int status_ask(struct transfer *t, struct store *st);
 int status_receive(struct transfer *t, uint32_t node, struct status *s);
 

@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <sys/param.h>
 
+#include "logic/heirs.h"
 #include "trim.h"
 
 #define AGAIN_MS	500	/* between two surveys */
@@ -17,35 +18,22 @@ enum purpose {
 	FOR_ERASURE,	/* it loses its log and its snapshots */
 };
 
-enum lack {
-	LACKS_NOTHING,
-	LACKS_LOG,
-	LACKS_START,	/* the other logs begin late */
-	LACKS_STATE,
-};
-
 /**
  * struct copies - a survey of the group without one node
  * @st: this node
  * @purpose: what becomes of the node
  * @node: the node, which may be this one
  * @own: what it has
- * @has_state: it has the state of an application, or a file that may be one
- * @end: the other logs must reach this instance
  * @began: start of the command, see now_ms()
- * @other: what the hosts that have answered have
- * @others: their number
+ * @heirs: what the other hosts have, and must have
  */
 struct copies {
 	struct store st;
 	enum purpose purpose;
 	uint32_t node;
 	struct holdings own;
-	bool has_state;
-	uint64_t end;
 	uint64_t began;
-	struct holdings other[PAXOS_NODE_MAX];
-	size_t others;
+	struct heirs heirs;
 };
 
 /* Like ask_holdings(), for this node if @member is NULL. Waits until a position is proven. */
@@ -67,38 +55,6 @@ static int ask_proof(struct store *st, const struct paxosnl_member *member, stru
 	return 0;
 }
 
-/* Do the other logs have all entries after @from? */
-static bool copies_go_on(const struct copies *c, uint64_t from)
-{
-	const struct holdings *h = c->other;
-
-	while (h < c->other + c->others && from < c->end) {
-		if (h->trim <= from && from < h->prefix) {
-			from = h->prefix;
-			h = c->other;
-		} else {
-			h++;
-		}
-	}
-	return from >= c->end;
-}
-
-/* Entries that a host has trimmed are given up. Those that it has skipped are not. */
-static enum lack copies_judge(const struct copies *c)
-{
-	bool log = false, start = false, state = !c->has_state;
-	const struct holdings *h;
-
-	for (h = c->other; h < c->other + c->others; h++) {
-		if (!copies_go_on(c, h->trim))
-			continue;
-		log = true;
-		start |= !h->skipped || h->trim <= c->own.trim;
-		state |= h->state && copies_go_on(c, h->state);
-	}
-	return !log ? LACKS_LOG : !state ? LACKS_STATE : !start ? LACKS_START : LACKS_NOTHING;
-}
-
 /* A helper of 0.2 closes the connection of a removed node. It had the log at the removal. */
 static bool copies_trusts_old(const struct copies *c, const struct paxosnl_member *member)
 {
@@ -115,15 +71,15 @@ static bool copies_trusts_old(const struct copies *c, const struct paxosnl_membe
 static bool copies_ask(struct copies *c, const struct paxosnl_member *member, struct holdings *h)
 {
 	const bool silent = member_is_silent(member);
+	const bool proves = c->heirs.has_state && heirs_lack(&c->heirs) != LACKS_QUORUM;
 	const int error = silent && c->purpose != FOR_ERASURE ? -ENOTCONN :
-			  c->has_state ? ask_proof(&c->st, member, h) :
-					 ask_holdings(&c->st, member, h);
+			  proves ? ask_proof(&c->st, member, h) : ask_holdings(&c->st, member, h);
 
 	if (!error)
 		return true;
 	*h = (struct holdings){ .trim = member->trim, .prefix = member->prefix };
 	if (silent) {
-		h->prefix = MAX(h->prefix, c->end);
+		h->prefix = MAX(h->prefix, c->heirs.end);
 		return (error == -ECONNRESET || error == -EPIPE) && copies_trusts_old(c, member);
 	}
 	h->skipped = c->purpose == FOR_ERASURE;
@@ -132,28 +88,39 @@ static bool copies_ask(struct copies *c, const struct paxosnl_member *member, st
 
 static enum lack copies_survey(struct copies *c)
 {
+	struct heirs *heirs = &c->heirs;
+	struct holdings *self = &heirs->has[c->st.group.node - 1];
 	struct survey sv;
 	uint64_t members;
 	uint32_t i;
 
-	c->others = c->node != c->st.group.node &&
-		    !(c->has_state ? ask_proof(&c->st, NULL, c->other) :
-				     holdings_read(&c->st, HOLDINGS_VERIFIED, c->other));
+	heirs->trim = c->own.trim;
+	heirs->answered = 0;
+	if (c->node != c->st.group.node &&
+	    !(heirs->has_state ? ask_proof(&c->st, NULL, self) :
+				 holdings_read(&c->st, HOLDINGS_VERIFIED, self)))
+		heirs->answered = nodes_only(c->st.group.node);
 	survey_begin(&sv, &c->st);
+	heirs->voters.nodes = sv.voters;
 	members = sv.listed & ~sv.leaving & ~(1ull << (c->node - 1));
 	/* A removal makes the others learn the end of the node's log. */
 	if (c->purpose == FOR_REMOVAL) {
-		c->end = c->others ? c->other->prefix : 0;
+		heirs->end = heirs->answered ? self->prefix : 0;
 		for_each_index(i, members & sv.up)
-			c->end = MAX(c->end, sv.member[i].prefix);
+			heirs->end = MAX(heirs->end, sv.member[i].prefix);
 	} else {
 		members &= ~sv.failed & ~sv.hanging;
 	}
 	/* Ask one at a time, because a proof makes the member save its state. */
-	for_each_index(i, members)
-		if (copies_judge(c))
-			c->others += copies_ask(c, &sv.member[i], &c->other[c->others]);
-	return copies_judge(c);
+	heirs->unasked = members;
+	for_each_index(i, members) {
+		if (!heirs_lack(heirs))
+			break;
+		if (copies_ask(c, &sv.member[i], &heirs->has[i]))
+			heirs->answered |= 1ull << i;
+		heirs->unasked &= ~(1ull << i);
+	}
+	return heirs_lack(heirs);
 }
 
 /* Take the state of @source, if that is not NULL and the others lack one. */
@@ -185,7 +152,7 @@ static int copies_begin(struct ctl *ctl, struct copies *c, const char *name)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	c->began = now_ms();
 	c->node = c->node ? : c->st.group.node;
-	c->end = c->st.group.prefix;
+	c->heirs.end = c->st.group.prefix;
 	c->own = (struct holdings){ .trim = c->st.group.trim, .prefix = c->st.group.prefix };
 	return EXIT_DONE;
 }
@@ -196,7 +163,7 @@ static int copies_read_own(struct copies *c)
 	struct trim_view v;
 
 	store_view(&c->st, &v, NULL);
-	c->has_state = v.damaged || trim_has_state(&v);
+	c->heirs.has_state = v.damaged || trim_has_state(&v);
 	if (v.file == FILE_ABSENT ? store_is_empty(&c->st) :
 				    v.file != FILE_UNREADABLE && c->st.group.has_identity)
 		return EXIT_DONE;
@@ -205,20 +172,37 @@ static int copies_read_own(struct copies *c)
 	return EXIT_REFUSED;
 }
 
+/* This node may have voted for values that, without it, only one host has. */
+static void copies_need_quorum(struct copies *c)
+{
+	const struct paxosnl_group *g = &c->st.group;
+
+	c->heirs.voters.quorum_1 = g->quorum_1;
+	c->heirs.voters.quorum_2 = g->quorum_2;
+	c->heirs.removal = group_last_before_voters(g);
+	c->heirs.window = g->window;
+}
+
 /* Refuse if only this node may have its log. With @snapshots, also if only it may have a state. */
 int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots)
 {
 	struct copies c = { .purpose = snapshots ? FOR_ERASURE : FOR_DELETION };
 	const int rc = copies_begin(ctl, &c, name) ? : snapshots ? copies_read_own(&c) : EXIT_DONE;
 
-	if (rc || !(c.end || c.has_state))
+	if (rc || !(c.heirs.end || c.heirs.has_state))
 		return rc;
+	if (c.purpose == FOR_ERASURE)
+		copies_need_quorum(&c);
 	switch (copies_await(ctl, &c, NULL)) {
 	case LACKS_NOTHING:
 		return EXIT_DONE;
 	case LACKS_LOG:
 		fail("this host may have the last copy of the log of \"%s\", because no member answers that it has it: start one, or run \"paxosctl backup save %s FILE stale\" and add \"force\"",
 		     name, name);
+		break;
+	case LACKS_QUORUM:
+		fail("group \"%s\" may still need this host's copy, because no quorum of the voters answers that it has the log up to the removal: see \"paxosctl cluster status\" on a voter and repeat this, or add \"force\"",
+		     name);
 		break;
 	case LACKS_START:
 		fail("this host may have the last copy of the oldest entries of \"%s\", because the members' logs begin later: run \"paxosctl backup save %s FILE stale\" and add \"force\"",
@@ -257,7 +241,7 @@ int copies_allow_removal(struct ctl *ctl, const char *name, uint32_t node)
 
 	if (rc || !c.st.group.has_identity || !copies_read_node(ctl, &c, &member))
 		return rc;
-	c.has_state = c.own.state;
+	c.heirs.has_state = c.own.state;
 	lack = copies_await(ctl, &c, member.node ? &member : NULL);
 	/* The kernel refuses the change if too few voters are up. */
 	if (lack == LACKS_NOTHING || lack == LACKS_LOG)

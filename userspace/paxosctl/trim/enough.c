@@ -6,21 +6,19 @@
 #include <errno.h>
 #include <poll.h>
 
+#include "logic/margin.h"
 #include "logic/tally.h"
 #include "trim.h"
 
 #define AGAIN_MS	300	/* between two surveys */
 
-/* Quorums follow the majority if both are equal to it. */
 static struct trim_voters voters_after(const struct paxosnl_group *g, struct trim_voters voters,
 				       uint32_t node, bool votes)
 {
-	const uint64_t bit = node ? 1ull << (node - 1) : 0;
+	const struct margin_voters now = { voters.nodes, g->quorum_1, voters.quorum_2 };
+	const struct margin_voters next = margin_voters_after(&now, node, votes);
 
-	if (g->quorum_1 == g->quorum_2 && g->quorum_2 == nodes_count(voters.nodes) / 2 + 1)
-		voters.quorum_2 = 0;
-	voters.nodes = votes ? voters.nodes | bit : voters.nodes & ~bit;
-	return voters;
+	return (struct trim_voters){ next.nodes, next.quorum_2 };
 }
 
 /* The nodes in @fetch are told to get a state. @m gets the future voters and their copies. */

@@ -166,6 +166,7 @@ bool member_is_silent(const struct paxosnl_member *member);
 bool group_filling(const struct paxosnl_group *group);
 uint32_t group_cause(const struct paxosnl *nl, const struct paxosnl_group *group);
 bool group_is_removed(const struct paxosnl *nl, const struct paxosnl_group *group);
+uint64_t group_last_before_voters(const struct paxosnl_group *group);
 bool group_is_gone(int error);
 int group_names(struct paxosnl *nl, json_t *names);
 

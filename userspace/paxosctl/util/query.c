@@ -3,6 +3,7 @@
  * Facts about a group that several commands need.
  */
 #include <errno.h>
+#include <sys/param.h>
 
 #include "netlink/nl.h"
 #include "paxosctl.h"
@@ -57,6 +58,13 @@ uint32_t group_cause(const struct paxosnl *nl, const struct paxosnl_group *group
 bool group_is_removed(const struct paxosnl *nl, const struct paxosnl_group *group)
 {
 	return group_cause(nl, group) == PAXOS_CAUSE_REMOVED;
+}
+
+/* Get the last instance before the present voters took over, 0 = they are the first. */
+uint64_t group_last_before_voters(const struct paxosnl_group *group)
+{
+	/* The voter of a recovery takes over at once. */
+	return group->membership ? MIN(group->membership + group->window - 1, group->prefix) : 0;
 }
 
 /* Has a request failed because its group is deleted, or is being deleted? */

@@ -22,9 +22,11 @@
 #define PHASE	(TROUBLES + 6)
 #define HISTORY	(TROUBLES + 7)
 #define STATUS	(TROUBLES + 8)
+#define DISK	(TROUBLES + 9)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
+#define DISK_HANGS_MS	5000
 
 static bool is_open;
 
@@ -226,6 +228,26 @@ bool report_read_opening(const char *group, struct opening *o)
 	return report_read(group, OPENING, o, sizeof(*o)) && memchr(o->path, 0, sizeof(o->path));
 }
 
+void report_disk(const char *group, const struct disk_report *r)
+{
+	if (r)
+		report_write(group, DISK, r, sizeof(*r));
+	else
+		report_remove(group, DISK);
+}
+
+struct disk_report report_read_disk(const char *group)
+{
+	struct disk_report r;
+
+	return report_read(group, DISK, &r, sizeof(r)) ? r : (struct disk_report){ 0 };
+}
+
+bool disk_report_hangs(const struct disk_report *r)
+{
+	return r->began && now_ms() - r->began >= DISK_HANGS_MS;
+}
+
 void report_growth(const char *group, const struct growth *g)
 {
 	report_write(group, GROWTH, g, sizeof(*g));
@@ -340,6 +362,6 @@ void report_forget(const char *group)
 {
 	int kind;
 
-	for (kind = 0; kind <= STATUS; kind++)
+	for (kind = 0; kind <= DISK; kind++)
 		report_remove(group, kind);
 }

@@ -89,6 +89,22 @@ struct opening {
 void report_opening(const char *group, const char *path);
 bool report_read_opening(const char *group, struct opening *o);
 
+/* The probe of the journal's disk. All is zero while the disk works. */
+struct disk_report {
+	uint64_t began;		/* start of a probe that has not ended, see now_ms(); 0 = none */
+	int error;		/* errno of the last probe that has ended */
+};
+
+/* The service's check hangs with its probe, so the readers of its reports add this finding. */
+#define DISK_HANGS_ID		"disk-hangs"
+#define DISK_HANGS_TEXT		"a probe of the journal's disk has not ended for seconds"
+#define DISK_HANGS_REMEDY	"see \"dmesg\"; the node goes on when the disk does"
+
+/* An @r of NULL ends the report. */
+void report_disk(const char *group, const struct disk_report *r);
+struct disk_report report_read_disk(const char *group);
+bool disk_report_hangs(const struct disk_report *r);
+
 /* The decided prefix at two checks of the service, the earlier one first; see now_ms(). */
 struct growth {
 	uint8_t identity[16];
