@@ -395,6 +395,31 @@ static void lost_learn_is_repeated_early(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 2);
 }
 
+/* Only a stream can bring the copy of node 3. */
+static bool loses_other_fetch(struct cluster *c, u8 to, struct paxos_out *out)
+{
+	return watch_loses(c, to, out) || (out->msg.type == PAXOS_WIRE_FETCH && to == 3);
+}
+
+/* Each answer of the source restarts the timeout, so early requests could keep that source. P34 */
+static void source_with_a_damaged_copy_is_left(struct kunit *test)
+{
+	struct cluster *c = new_trio(test);
+	struct paxos_value *value;
+
+	c->cut[0] = paxos_node_bit(2);
+	value = submit(c, 1, LONG);
+	cluster_settle(c);
+	c->cut[0] = 0;
+	paxos_value_write(value, 0, (const u8 *)"damaged", 8);
+	/* After this gap, it is a FETCH that completes the value. */
+	watch(c, 2, PAXOS_WIRE_VALUES, 2);
+	c->loses = loses_other_fetch;
+	cluster_pass(c, 300);
+	KUNIT_EXPECT_GT(test, c->delivered[PAXOS_WIRE_FETCH], 0);
+	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 2);
+}
+
 static void lost_probes_are_repeated_early_and_shrink_the_window(struct kunit *test)
 {
 	struct cluster *c = new_trio(test);
@@ -537,6 +562,7 @@ static struct kunit_case repair_cases[] = {
 	KUNIT_CASE(lone_datagram_is_repeated_at_the_next_tick),
 	KUNIT_CASE(long_lost_tail_takes_one_probe),
 	KUNIT_CASE(lost_learn_is_repeated_early),
+	KUNIT_CASE(source_with_a_damaged_copy_is_left),
 	KUNIT_CASE(lost_probes_are_repeated_early_and_shrink_the_window),
 	KUNIT_CASE(slow_disk_of_a_voter_is_no_loss),
 	KUNIT_CASE(timeout_follows_a_path_that_has_grown),

@@ -220,8 +220,12 @@ static void ask_early(struct paxos_core *core, struct paxos_outbox *ob)
 	if (p->next <= p->upto && !p->arrived && !send_pull(core, p->next, p->upto, ob))
 		return;
 	if (slot) {
-		/* Within a value, the source may just be waiting for its flow. */
-		if (p->next > slot->instance)
+		/*
+		 * Within a value, the source may just be waiting for its flow. A source whose copy
+		 * is damaged must time out, and each of its answers would put that off. P34
+		 */
+		if (p->next > slot->instance &&
+		    !(slot->reassembly.flags & PAXOS_REASSEMBLY_DAMAGED))
 			paxos_fragment_fetch(core, slot, paxos_node_bit(p->source), ob);
 		return;
 	}
