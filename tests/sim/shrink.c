@@ -250,8 +250,8 @@ static void stop_early(struct shrink *s)
 static bool simplify_quorums(struct shrink *s)
 {
 	struct sim_order order = s->order;
+	struct sim_plan plan, simple;
 	uint64_t majority;
-	struct sim_plan plan;
 
 	if (!plan_draw(&plan, &s->order))
 		abort();
@@ -262,6 +262,9 @@ static bool simplify_quorums(struct shrink *s)
 	order.given[KNOB_quorum_1] = false;
 	order.value[KNOB_quorum_2] = 0;
 	order.given[KNOB_quorum_2] = true;
+	/* With "renew", both quorums are majorities already. An unchanged plan is no progress. */
+	if (plan_draw(&simple, &order) && !memcmp(&simple, &plan, sizeof(plan)))
+		return false;
 	return attempt(s, &order);
 }
 
