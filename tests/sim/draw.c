@@ -181,6 +181,11 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 		prefer(plan, order, KNOB_slow, 0);
 		prefer(plan, order, KNOB_length, 0);
 	}
+	/* One seed in seven begins before the clocks wrap. */
+	if (order->seed % 7 == 6 && !order->load && !order->story)
+		prefer(plan, order, KNOB_wrap, 31 + order->seed % 2);
+	if (plan->wrap && plan->wrap < 31)
+		return refuse("wrap must be 0, 31 or 32");
 	/*
 	 * For one seed in ten, make write errors ten times as frequent, so that up to a tenth of
 	 * the writes fail. Keep such runs rare, because their journals fail early.

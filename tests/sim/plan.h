@@ -135,7 +135,8 @@ struct story;
 	X(median, 0, 60000000, FIXED, 0, 0, "latency: target in us; 0: none") \
 	X(p99, 0, 60000000, FIXED, 0, 0, "latency: target in us; 0: none") \
 	X(least, 0, 1000000, FIXED, 0, 0, "latency: target in requests a second") \
-	X(crowd, 0, 1, FIXED, 0, 0, "1: readers read often, and three share a node")
+	X(crowd, 0, 1, FIXED, 0, 0, "1: readers read often, and three share a node") \
+	X(wrap, 0, 32, FIXED, 0, 0, "31 or 32: clocks and counts begin just below this power of 2")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

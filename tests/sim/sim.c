@@ -75,7 +75,7 @@ static void build_nodes(struct sim *sim)
 		node->rng = rng_stream(sim->order->seed, STREAM_NODE, node->id);
 		node->rate = (int32_t)rng_below(&node->rng, 2 * plan->drift + 1) -
 			     (int32_t)plan->drift;
-		node->origin = rng_below(&node->rng, 1000000);
+		node->origin = wrap_origin(sim, node);
 	}
 	for (i = 0; i < sim->n_nodes; i++) {
 		if (story_is_late(sim, sim->node[i].id))
