@@ -232,7 +232,7 @@ fuzz:
 #:                (COUNT=10000000 values), T=locks (COUNT=100 faults), T=histories (COUNT=10
 #:                runs), T=fast (COUNT=16 clusters), T=fast-sweep (COUNT=400 values per rate),
 #:                T=mishaps (COUNT=300 steps of an operator), T=mishaps-bugs (it finds known bugs),
-#:                T=seeds (the cluster tests with COUNT=5 new seeds),
+#:                T=seeds (the cluster tests with COUNT=5 new seeds), T=races (KCSAN),
 #:                T=kernels (every cluster test on every kernel), or
 #:                T=debian (make demo, check and check-all on a bare Debian 12 and 13)
 .PHONY: soak

@@ -24,10 +24,12 @@ group=g
 id=7
 family=4
 auth="auth none"
+counted=	# not empty if the guest's clock counts instructions
+[[ ${CPUS:-1} != @(1|turns) ]] || counted=y
 # With these timers, a leader stays while the guest's CPU is busy. A busy host may also stop a guest
 # that runs in the host's time. There "join" adds them, unless the test sets timers.
 patient=(heartbeat 100 timeout 1000 1500)
-[ "${CPUS:-1}" = 1 ] || patient=(heartbeat 100 timeout 2000 4000)
+[ -n "$counted" ] || patient=(heartbeat 100 timeout 2000 4000)
 journals=	# node I has the journal "${journals}I"; empty = groups are volatile
 log_from=	# first instance that log and same_logs read; empty = the whole log
 nodes=()
@@ -256,15 +258,15 @@ network() {
 		} >"$work/ip"
 		ip -n "n$i" -batch "$work/ip"
 	done
-	[ "${CPUS:-}" != 2 ] || steer "$@"
+	[[ ${CPUS:-1} == @(1|host) ]] || steer "$@"
 }
 
-# steer NODE...: deliver the datagrams of even nodes on CPU 0, and those of odd nodes on CPU 1. A
-# node then receives on both CPUs at once, as it does with a network card that has several queues.
+# steer NODE...: deliver the datagrams of node I on CPU I, modulo the number of CPUs. A node then
+# receives on several CPUs at once, as it does with a network card that has several queues.
 steer() {
 	# shellcheck disable=SC2016	# the inner shell expands the variables
 	ip netns exec br bash -ec 'for i; do
-		echo $((1 << i % 2)) >"/sys/class/net/p$i/queues/rx-0/rps_cpus"
+		echo $((1 << i % $(nproc --all))) >"/sys/class/net/p$i/queues/rx-0/rps_cpus"
 	done' - "$@"
 }
 
@@ -293,7 +295,7 @@ join() {
 
 	shift 3
 	[[ " $learners " != *" $node "* ]] || role=learner
-	[[ ${CPUS:-1} == 1 || " $* " =~ \ (heartbeat|timeout)\  ]] || set -- "$@" "${patient[@]}"
+	[[ -n $counted || " $* " =~ \ (heartbeat|timeout)\  ]] || set -- "$@" "${patient[@]}"
 	{
 		echo "group add $group id $id node $node local" \
 			"$(address "$node") ${store:-volatile} $auth $role $*"

@@ -222,7 +222,7 @@ slow_backup() {
 # slower there, which keeps the turns of the log that a transfer takes.
 rebuild_begin() {
 	modprobe -a sch_tbf dm_delay
-	if [ "${CPUS:-1}" = 1 ]; then
+	if [ -n "$counted" ]; then
 		STRETCH=1
 	else
 		RATE=$((RATE / STRETCH)) SHORT_RATE=1
