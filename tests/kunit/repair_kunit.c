@@ -395,6 +395,25 @@ static void lost_learn_is_repeated_early(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 2);
 }
 
+/* Node 3 decides instance 2 in a pair, and node 2 keeps sending the value of instance 3. */
+static void leader_that_installs_a_base_takes_no_value_twice(struct kunit *test)
+{
+	struct cluster *c = new_trio(test);
+
+	c->cut[0] = paxos_node_bit(2);
+	c->cut[2] = paxos_node_bit(1);
+	submit(c, 1, SHORT);
+	cluster_settle(c);
+	submit(c, 2, SHORT);
+	cluster_pass(c, 1);
+	KUNIT_ASSERT_EQ(test, cluster_core(c, 1)->grant.next, 4);
+	KUNIT_ASSERT_EQ(test, cluster_install(c, 1, cluster_base(c, 3, 2, 0), 2), 0);
+	watch(c, 1, PAXOS_WIRE_SUBMIT, 0);
+	cluster_pass(c, 10);
+	KUNIT_EXPECT_GT(test, watched.count, 0);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.next, 4);
+}
+
 /* Only a stream can bring the copy of node 3. */
 static bool loses_other_fetch(struct cluster *c, u8 to, struct paxos_out *out)
 {
@@ -562,6 +581,7 @@ static struct kunit_case repair_cases[] = {
 	KUNIT_CASE(lone_datagram_is_repeated_at_the_next_tick),
 	KUNIT_CASE(long_lost_tail_takes_one_probe),
 	KUNIT_CASE(lost_learn_is_repeated_early),
+	KUNIT_CASE(leader_that_installs_a_base_takes_no_value_twice),
 	KUNIT_CASE(source_with_a_damaged_copy_is_left),
 	KUNIT_CASE(lost_probes_are_repeated_early_and_shrink_the_window),
 	KUNIT_CASE(slow_disk_of_a_voter_is_no_loss),
