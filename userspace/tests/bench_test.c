@@ -143,9 +143,11 @@ static void leaders_own_round_trip_is_not_known(void)
 	struct figures five = group_of(5, 10000, 100), old = group_of(3, 10000, 100);
 
 	five.leader = 2;
+	five.voter[1].trip_is_old = true;
 	delay(&five, 10000, 0);
 	check(has_parts(&five, UNMEASURED, 100, UNMEASURED, WAKING));
 	check(verdict(&five) == VERDICT_NETWORK);
+	five.voter[1].trip_is_old = false;
 	five.fast = true;
 	check(bench_divide(&five).part[PART_NETWORK] == 10000);
 	old.leader = 2;
@@ -205,6 +207,19 @@ static void loss_needs_repairs_that_show_in_the_latency(void)
 	f.repairs = 0;
 	f.time /= 64;
 	check(verdict(&f) == VERDICT_LOAD);
+}
+
+static void rare_loss_counts_only_without_another_cause(void)
+{
+	struct figures near = group_of(3, 100, 100), far = group_of(3, 10000, 100);
+
+	near.p999 = 1500;
+	check(verdict(&near) == VERDICT_NONE);
+	near.repairs = 5;
+	check(verdict(&near) == VERDICT_LOSS);
+	far.p999 = 23000;
+	far.repairs = 5;
+	check(verdict(&far) == VERDICT_NETWORK);
 }
 
 static void host_is_busy_only_if_the_bench_has_waited_for_a_cpu(void)
@@ -292,6 +307,7 @@ int main(void)
 	run(wait_for_an_earlier_write_is_blamed_on_the_disk);
 	run(only_the_disks_of_the_quorum_count);
 	run(loss_needs_repairs_that_show_in_the_latency);
+	run(rare_loss_counts_only_without_another_cause);
 	run(host_is_busy_only_if_the_bench_has_waited_for_a_cpu);
 	run(backlog_is_no_waking);
 	run(other_programs_values_hide_the_modules_time);

@@ -49,6 +49,7 @@ static void bench_report(struct bench *b)
 		.mean = l->sum / l->count,
 		.median = latencies_quantile(l, 500),
 		.p99 = latencies_quantile(l, 990),
+		.p999 = latencies_quantile(l, 999),
 		.queued = (b->queued + b->held) / l->count,
 		.held = b->held / l->count,
 		.late = b->late / l->count,

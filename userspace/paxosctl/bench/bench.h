@@ -35,7 +35,7 @@ struct bench_values {
 	uint64_t trim;		/* the trim point before the run */
 	uint64_t full_since;	/* since when the log has had no room, 0 = it has room */
 	uint64_t refused;	/* values that the module had not taken after the last step */
-	uint64_t refused_at;	/* the end of that step */
+	uint64_t refused_at;	/* the start of that step */
 };
 
 struct bench_reads {

@@ -99,7 +99,7 @@ static bool fits_into(uint64_t time, uint64_t limit)
 /* The path may have become longer, so an old round trip counts only if a request was that fast. */
 static bool is_outdated(const struct figures *f, const struct floor *floor)
 {
-	const uint64_t time = floor_time(floor);
+	const uint64_t time = floor_time(floor) + (floor->goes_on ? measured_or_0(floor->trip) : 0);
 
 	return floor->trip != UNMEASURED && f->voter[floor->trip_to - 1].trip_is_old &&
 	       f->fastest > time + time / 5 + WORK_MAX;

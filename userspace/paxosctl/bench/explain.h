@@ -31,6 +31,7 @@ struct figures {
 	uint64_t mean;
 	uint64_t median;
 	uint64_t p99;
+	uint64_t p999;
 	uint64_t queued;	/* the mean wait of a due request for room */
 	uint64_t held;		/* the part of @queued in which the module had no room */
 	uint64_t late;		/* the mean further wait until the bench has made the request */

@@ -11,7 +11,6 @@
 #define REPAIR_TIMER	1500	/* what a repair takes beside its round trips and flushes */
 #define REPAIR_LEAST	300
 #define REPAIRS_FEW	3	/* fewer may be chance */
-#define REPAIRS_RARE	200	/* one repair in more requests cannot show in the p99 */
 
 struct suspect {
 	enum bench_verdict verdict;
@@ -41,17 +40,25 @@ static uint64_t wait_for_disk(const struct figures *f, const struct floor *floor
 	return floor->flush_at == f->node && busy < 1 ? (uint64_t)((double)flush * busy) : flush;
 }
 
+/* One in @one_in requests takes @tail. Are there enough repairs for that, and is it that long? */
+static bool has_repairs_in_tail(const struct figures *f, const struct floor *floor, uint64_t tail,
+				uint64_t one_in)
+{
+	const uint64_t repair = MAX(measured_or_0(floor->trip) / 2, REPAIR_LEAST);
+
+	return measured_or_0(f->repairs) >= MAX(f->requests / one_in / 2, REPAIRS_FEW) &&
+	       tail >= f->median + repair + 2 * measured_or_0(floor->flush);
+}
+
 /* Do the repairs show in the latency, and can they account for half of @wait? */
 static bool is_lossy(const struct figures *f, const struct floor *floor, uint64_t wait)
 {
 	const uint64_t trip = measured_or_0(floor->trip), flush = measured_or_0(floor->flush);
 	const uint64_t repairs = measured_or_0(f->repairs);
 	const uint64_t cost = cost_of_pauses(f, repairs * (3 * trip + 2 * flush + REPAIR_TIMER));
-	const bool in_tail = repairs >= f->requests / REPAIRS_RARE &&
-			     f->p99 - f->median >= MAX(trip / 2, REPAIR_LEAST) + 2 * flush;
-	const bool in_mean = wait >= MAX(f->mean / 5, WAIT_GOOD);
+	const bool in_mean = repairs >= REPAIRS_FEW && wait >= MAX(f->mean / 5, WAIT_GOOD);
 
-	return repairs >= REPAIRS_FEW && (in_tail || in_mean) && cost >= wait / 2;
+	return (in_mean || has_repairs_in_tail(f, floor, f->p99, 100)) && cost >= wait / 2;
 }
 
 /* Without the module's time, only the waits that the bench has seen itself count. */
@@ -119,5 +126,7 @@ enum bench_verdict bench_judge(const struct figures *f, const struct division *d
 	}
 	keep_larger(&worst, waking, WAIT_GOOD);
 	keep_larger(&worst, queue, WAIT_GOOD);
+	if (worst.verdict == VERDICT_NONE && has_repairs_in_tail(f, &d->floor, f->p999, 1000))
+		return VERDICT_LOSS;
 	return worst.verdict;
 }

@@ -127,7 +127,7 @@ static void print_latency(struct print *p, const struct latencies *l, const stru
 	print_number(p, "max-us", ", maximum", l->max);
 	print_break(p);
 	print_number(p, "min-us", "    minimum", l->min);
-	print_number(p, "p999-us", ", p99.9", latencies_quantile(l, 999));
+	print_number(p, "p999-us", ", p99.9", f->p999);
 }
 
 static void print_histogram(struct print *p, const struct latencies *l)

@@ -164,13 +164,12 @@ static void values_step(struct bench *b)
 {
 	struct bench_values *v = &b->values;
 	struct writer *w = &v->writer;
+	const uint64_t now = now_us();
 
-	if (v->refused)
-		b->held += v->refused * (now_us() - v->refused_at);
+	b->held += v->refused * (now - v->refused_at);
 	writer_step(w);
 	v->refused = w->count - MIN(w->count, w->taken - w->session.applied);
-	if (v->refused)
-		v->refused_at = now_us();
+	v->refused_at = now;
 }
 
 static uint64_t values_wake(const struct bench *b, int *fd)
