@@ -236,6 +236,17 @@ static void host_is_busy_only_if_the_bench_has_waited_for_a_cpu(void)
 	check(verdict(&f) == VERDICT_NOT_KNOWN);
 }
 
+static void few_long_waits_for_a_cpu_show_a_busy_host(void)
+{
+	struct figures f = group_of(3, 100, 100);
+
+	f.mean += 2200;
+	f.p99 = 7500;
+	f.time = 1000 * f.requests;
+	f.cpu_wait = f.time / 3;
+	check(verdict(&f) == VERDICT_BUSY_HOST);
+}
+
 static void backlog_is_no_waking(void)
 {
 	struct figures f = group_of(3, 100, 100);
@@ -309,6 +320,7 @@ int main(void)
 	run(loss_needs_repairs_that_show_in_the_latency);
 	run(rare_loss_counts_only_without_another_cause);
 	run(host_is_busy_only_if_the_bench_has_waited_for_a_cpu);
+	run(few_long_waits_for_a_cpu_show_a_busy_host);
 	run(backlog_is_no_waking);
 	run(other_programs_values_hide_the_modules_time);
 	run(election_leaves_no_floor);

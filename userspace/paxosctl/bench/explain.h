@@ -21,7 +21,7 @@ struct voter_figures {
 	uint64_t last_write;	/* to its journal, exact to a millisecond, or UNMEASURED */
 };
 
-/* What is known of a run. */
+/* The figures of a run. */
 struct figures {
 	/* The bench measures these itself. */
 	bool reads;

@@ -31,6 +31,14 @@ static uint64_t cost_of_pauses(const struct figures *f, uint64_t sum)
 	return (uint64_t)((double)measured_or_0(sum) * in_flight(f) / (double)f->requests);
 }
 
+/* A wait for a CPU also holds up the requests that come due in it, each for up to the p99. */
+static uint64_t wait_for_cpu(const struct figures *f)
+{
+	const double share = (double)measured_or_0(f->cpu_wait) / (double)MAX(f->time, 1);
+
+	return MAX(cost_of_pauses(f, f->cpu_wait), (uint64_t)(share * (double)f->p99));
+}
+
 /* Get the most that a value waits for an earlier write to end. */
 static uint64_t wait_for_disk(const struct figures *f, const struct floor *floor)
 {
@@ -65,7 +73,7 @@ static bool is_lossy(const struct figures *f, const struct floor *floor, uint64_
 static struct suspect suspect_waking(const struct figures *f, const struct division *d,
 				     uint64_t above_floor)
 {
-	const uint64_t for_cpu = cost_of_pauses(f, f->cpu_wait);
+	const uint64_t for_cpu = wait_for_cpu(f);
 	struct suspect s = { VERDICT_WAKING, d->part[PART_WAKING] };
 
 	if (s.time == UNMEASURED)
