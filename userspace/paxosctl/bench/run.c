@@ -57,6 +57,12 @@ static bool is_due(const struct bench *b, uint64_t now)
 	return !b->added || now < b->deadline;
 }
 
+/* Work off the backlog, or a pause at the end of the run would hardly show. */
+static bool is_over(const struct bench *b, uint64_t now)
+{
+	return now >= b->deadline && (!is_due(b, now) || now - b->deadline >= 1000ULL * b->timeout);
+}
+
 /* Add the requests that are due and have room, or stop the run. */
 static void add_requests(struct bench *b)
 {
@@ -74,7 +80,7 @@ static void add_requests(struct bench *b)
 		b->stopped = "count";
 	} else if (b->added && stop_asked()) {
 		b->stopped = "signal";
-	} else if (room && now >= b->deadline) {
+	} else if (room && is_over(b, now)) {
 		b->stopped = "time";
 		b->ended = MAX(b->ended, b->deadline);
 	}
