@@ -153,6 +153,19 @@ static void successor_is_chosen_by_its_cost_or_else_by_its_distance(struct kunit
 	KUNIT_EXPECT_EQ(test, paxos_survey_best_placed(core, both), paxos_node_bit(2));
 }
 
+static void successor_that_declines_comes_after_its_equals(struct kunit *test)
+{
+	struct cluster *c = new_group(test);
+	struct paxos_core *core = cluster_core(c, 1);
+	const u64 both = paxos_core_others(core);
+
+	fill_log(c, 2);
+	KUNIT_ASSERT_EQ(test, priority_of(test, c, 2), 0);
+	KUNIT_EXPECT_EQ(test, paxos_survey_best_placed(core, both), paxos_node_bit(3));
+	core->peer[2].pings.cost = 100000;
+	KUNIT_EXPECT_EQ(test, paxos_survey_best_placed(core, both), paxos_node_bit(2));
+}
+
 static void paths_are_reported_only_to_a_leader_with_the_feature(struct kunit *test)
 {
 	struct cluster *c = new_group(test);
@@ -207,6 +220,7 @@ static struct kunit_case survey_cases[] = {
 	KUNIT_CASE(all_candidates_get_the_spacing_of_the_leader),
 	KUNIT_CASE(leader_does_not_resign_to_a_silenced_voter),
 	KUNIT_CASE(successor_is_chosen_by_its_cost_or_else_by_its_distance),
+	KUNIT_CASE(successor_that_declines_comes_after_its_equals),
 	KUNIT_CASE(paths_are_reported_only_to_a_leader_with_the_feature),
 	KUNIT_CASE(latency_is_the_mean_of_the_recent_requests),
 	KUNIT_CASE(full_leader_with_a_hung_disk_gives_up_if_others_have_room),
