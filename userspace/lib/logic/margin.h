@@ -23,7 +23,7 @@ struct margin_log {
 	uint64_t trim;
 };
 
-/* What a node knows of itself and its members. A fault that is not known is in no set. */
+/* The facts about a node and its members. A fault that is not known is in no set. */
 struct margin_facts {
 	struct margin_voters present;
 	struct margin_voters pending;

@@ -244,10 +244,16 @@ static uint32_t half_removed(struct ctl *ctl, const char *name,
 			     const struct paxosnl_address *address)
 {
 	struct paxosnl_group group;
+	uint32_t node;
 
 	if (paxosnl_group_get(ctl->nl, name, &group) || quorum_knows_voters(ctl, name, &group))
 		return 0;
-	return listed_node(ctl, name, address);
+	node = listed_node(ctl, name, address);
+	/* A restart of this node forgets the address of a removed voter. */
+	if (!node)
+		fail("warning: no quorum is known to have the last change of \"%s\": if it has removed a host, keep that host's disk",
+		     name);
+	return node;
 }
 
 /* A removed node may repeat its own removal, so the hosts are not read by read_group(). */
