@@ -194,8 +194,7 @@ bool may_change(const struct host *at, const struct host *subject, bool votes,
 	struct margin_facts f = take_census(at, watch);
 	uint64_t awaited;
 
-	/* The command asks the members only about their journals. */
-	f.full = 0;
+	/* The command asks the members only about their journals and logs. */
 	f.no_candidate = 0;
 	awaited = margin_change_awaits(&f, subject ? subject->node : 0, votes);
 	check_change(at, subject, votes, watch, awaited);

@@ -130,8 +130,9 @@ static void check_count(const struct host *at, const struct watch *watch, bool a
 	const bool decides = w.decided > watch->decided;
 	const bool waits = w.leader == at->node && !w.idle && log_end(at) > w.decided;
 	const bool stands = !decides && (waits || !w.leader);
-	uint64_t lasting = voting(), most = voting(), least = followers(watch);
+	uint64_t lasting = voting(), most = voting(), least = followers(watch), learning = 0;
 	struct margin margin;
+	uint32_t electors;
 
 	f.full &= asks ? UINT64_MAX : bit_of(at);
 	margin = margin_count(&f);
@@ -142,6 +143,7 @@ static void check_count(const struct host *at, const struct watch *watch, bool a
 		if (!is_late(h, watch) || (has_learned(h, watch) && !is_far_behind(h)))
 			continue;
 		lasting &= ~bit_of(h);
+		learning |= has_learned(h, watch) ? bit_of(h) : 0;
 		if (is_far_behind(h) || !h->needs_snapshot || shows_full)
 			most &= ~bit_of(h);
 		else if (!is_filling(h) && !stands && !has_failed_journal())
@@ -151,8 +153,9 @@ static void check_count(const struct host *at, const struct watch *watch, bool a
 	require(margin.may_fail >= spare_among(flawless()), "6: status counts each flawless voter");
 	if (w.pending.nodes)
 		return;
+	electors = MIN(nodes_count((most | learning) & w.voters.nodes), w.voters.quorum_1);
 	require(margin.voting <= nodes_count(most & w.voters.nodes) ||
-		(decides && margin.voting <= w.voters.quorum_2),
+		(decides && margin.voting <= MAX(w.voters.quorum_2, electors)),
 		"6: status counts no voter that cannot vote");
 	require(margin.voting >= nodes_count(least & w.voters.nodes), "6: status counts each that can");
 	require(margin.voting < quorum_of(&w.voters) || margin.may_fail >= 0, "6: a quorum raises no alert");
@@ -171,6 +174,11 @@ static void check_saturated(const struct host *at, const struct watch *watch)
 			f.log[h->node - 1] = (struct margin_log){ 0 };
 	require(margin_count(&f).voting >= w.voters.quorum_2,
 		"6: a group that decides values has its quorum");
+	for_each_host(h)
+		if (h != at)
+			f.log[h->node - 1].prefix = 1;
+	require(margin_count(&f).may_fail >= MIN(spare_among(flawless()), 0),
+		"6: slow voters of a group that decides values raise no alert");
 }
 
 static void check_just_stopped(const struct host *at, const struct watch *watch)
@@ -190,21 +198,38 @@ static void check_just_stopped(const struct host *at, const struct watch *watch)
 	w = before;
 }
 
+static bool is_overtaken(const struct host *h)
+{
+	bool lacks = false;
+
+	for_each_host(m) {
+		if (!m->up || m->prefix <= h->prefix)
+			continue;
+		if (m->trim <= h->prefix)
+			return false;
+		lacks = true;
+	}
+	return lacks;
+}
+
 /* "group show" takes only one look. */
 static void check_glance(const struct host *at)
 {
 	const struct watch now = watch_begin();
 	struct margin_facts f = take_census(at, &now);
-	uint64_t near = 0, sound = 0;
+	uint64_t near = 0, sound = 0, overtaken = 0;
 
 	f.glance = true;
 	for_each_host(h) {
 		near |= is_far_behind(h) ? 0 : bit_of(h) & voting();
+		overtaken |= is_overtaken(h) ? bit_of(h) : 0;
 		sound |= h->journal || h->no_service || is_filling(h) ? 0 : bit_of(h);
 	}
 	require(margin_count(&f).may_fail <= spare_among(near) &&
-		margin_count(&f).may_fail >= spare_among(near & sound),
+		margin_count(&f).may_fail >= spare_among(near & sound & ~overtaken),
 		"6: one look counts the voters within the window");
+	require(margin_count(&f).may_fail <= MAX(spare_among(near & ~overtaken), 0),
+		"6: one look relies on no voter that needs a snapshot");
 }
 
 /* A recovery loses values, so only a group that can never decide again needs one. */
@@ -276,6 +301,11 @@ static bool may_wait(const struct host *at, const struct host *subject,
 		return false;
 	if (removes && subject->up && is_late(subject, watch))
 		ready = followers(watch);
+	/* A log that fills up matters only if it is to replace a better one. */
+	for_each_host(h)
+		if ((!removes || take_census(at, watch).full & bit_of(subject)) && is_sound(h) &&
+		    h->prefix == w.decided)
+			ready |= bit_of(h);
 	/* A further voter is the way out for a group that depends on a dead disk. */
 	for_each_host(h)
 		disks |= seems_up(h) && h->votes && !(h->journal && reaches(at, h)) ? bit_of(h) : 0;
@@ -306,6 +336,9 @@ static void check_new_voters(const struct host *at, const struct host *subject, 
 		    !(removes && h->journal && reaches(at, h)))
 			ready |= h->up ? bit_of(h) : 0;
 	require(is_quorum(&next, ready), "6: a change waits for a late voter or a dead disk");
+	if (removes && !is_slow && !is_filling(subject))
+		require(is_quorum(&next, ready & ~take_census(at, watch).full),
+			"6: a removal waits for a voter whose log fills up");
 }
 
 /* A group that depends on a voter which takes no entries stops after a window in any case. */

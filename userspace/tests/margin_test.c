@@ -63,6 +63,9 @@ static void voter_without_snapshot_makes_a_quorum_but_no_margin(void)
 	struct margin_facts f = idle_group(3);
 
 	set_lag(&f, 3, 200, 0);
+	f.glance = true;
+	check(!margin_count(&f).may_fail);
+	f.glance = false;
 	check(margin_count(&f).voting == 3 && !margin_count(&f).may_fail);
 	f.up &= ~N(2);
 	check(!margin_count(&f).may_fail);
@@ -78,6 +81,8 @@ static void saturated_group_keeps_its_quorum(void)
 	check(margin_count(&f).may_fail == 1 && !margin_change_awaits(&f, 1, false));
 	set_lag(&f, 2, 1, 1);
 	set_lag(&f, 3, 1, 1);
+	check(!margin_count(&f).may_fail);
+	f.present = (struct margin_voters){ f.up, 3, 1 };
 	check(!margin_count(&f).may_fail);
 }
 
@@ -119,6 +124,11 @@ static void change_waits_for_a_needed_voter(void)
 	f = idle_group(3);
 	f.bad_disk = N(3);
 	check(margin_change_awaits(&f, 2, false) == N(3) && !margin_change_awaits(&f, 3, false));
+	f = idle_group(3);
+	f.full = N(3);
+	check(margin_change_awaits(&f, 2, false) == N(3) && !margin_change_awaits(&f, 3, false));
+	f.full = f.up;
+	check(!margin_change_awaits(&f, 2, false));
 	f = idle_group(3);
 	f.unconfirmed = N(2) | N(3);
 	check(margin_change_awaits(&f, 2, false) == N(3));

@@ -50,6 +50,8 @@ static enum voter_state state_of_late(const struct margin_facts *f, uint32_t i)
 	const bool in_window = group.prefix - own.prefix < f->window;
 	const bool group_stands = !advances(group) && (f->undecided || !f->led);
 
+	if (f->glance && in_window && !has_entry_after(f, own.prefix))
+		return VOTER_NEEDS_SNAPSHOT;
 	if (f->glance)
 		return in_window ? VOTER_READY : VOTER_BEHIND;
 	if (advances(own))
@@ -111,8 +113,11 @@ static uint64_t possible_leaders(const struct margin_facts *f)
 static uint32_t proven_voters(const struct margin_facts *f)
 {
 	const uint32_t up = nodes_count(f->present.nodes & margin_nodes(f, VOTER_BAD_DISK));
+	const uint32_t following = nodes_count(f->present.nodes & margin_nodes(f, VOTER_BEHIND));
+	/* It does not wait for the rest of quorum 1, which would catch up for an election. */
+	const uint32_t electors = MIN(following, f->present.quorum_1);
 
-	return advances(group_log(f)) ? MIN(up, f->present.quorum_2) : 0;
+	return advances(group_log(f)) ? MAX(MIN(up, f->present.quorum_2), electors) : 0;
 }
 
 static struct margin count_voters(const struct margin_facts *f, const struct margin_voters *voters,
@@ -213,6 +218,9 @@ uint64_t margin_change_awaits(const struct margin_facts *f, uint32_t node, bool 
 	/* A further voter is the way out for a group that depends on a bad disk. */
 	if (removes || has_quorum(&f->present, up & ~f->bad_disk))
 		ready &= ~f->bad_disk;
+	/* A log that fills up cannot take the place of one that is trimmed. */
+	if (removes && !(f->full & nodes_only(node)))
+		ready &= ~f->full;
 	return has_quorum(&next, ready) ? 0 : next.nodes & ~ready;
 }
 

@@ -127,6 +127,9 @@ int quorum_await_known(struct ctl *ctl, const char *name, uint64_t end)
 	while (!paxosnl_group_get(ctl->nl, name, &group)) {
 		if (!follows_changes(ctl, name, &group) || quorum_knows_voters(ctl, name, &group))
 			return EXIT_DONE;
+		/* Only both quorums of the present voters can have decided a later instance. */
+		if (group.prefix > group_last_before_voters(&group))
+			return EXIT_DONE;
 		if (now_ms() >= end) {
 			fail("the last change of \"%s\" has not taken effect yet at a quorum of the voters, and may do so later: keep all hosts running, and see \"paxosctl group health %s\"",
 			     name, name);

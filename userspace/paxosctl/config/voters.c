@@ -4,12 +4,14 @@
  * all nodes. The operator needs to run only one command, on any node.
  */
 #include <errno.h>
+#include <sys/param.h>
 
 #include "config.h"
 #include "trim/trim.h"
 #include "util/progress.h"
 
 #define RETRY	100	/* milliseconds until a refused change is tried again */
+#define GRACE	3000	/* milliseconds of the wait for the voters that a timeout leaves out */
 
 #define CHANGE_NAME	16	/* bytes for "node" and any id */
 
@@ -217,7 +219,7 @@ static int change_await_voters(struct change *c, const struct paxosnl_group *gro
 	rc = quorum_await_ready(c->ctl, c->group, c->node, c->role == PAXOS_ROLE_VOTER, c->end);
 	/* A change that is submitted without time for it would end with an unknown result. */
 	if (!c->watched)
-		c->end += now_ms() - began;
+		c->end += MIN(now_ms() - began, GRACE);
 	c->watched = true;
 	return rc;
 }

@@ -17,7 +17,6 @@
 #include "service/service.h"
 
 #define CHANNEL_LINK	"anon_inode:[paxos]"
-#define CATCH_UP_MS	500
 #define VOTES_TEXT	(PAXOS_NODE_MAX * 64)
 
 #define obstacle(r, ...)	((r)->obstacles++, fail(__VA_ARGS__))
@@ -215,8 +214,8 @@ static bool goes_on_without(const struct census *c, uint64_t here)
 /* Returns false if the group cannot be read. */
 static bool watch_voters(struct reload *r, struct census *c, uint64_t here)
 {
-	/* The groups share the wait for HELLOs, but a busy voter always needs a moment. */
-	const uint64_t end = MAX(c->began + SILENT_MS, now_ms() + CATCH_UP_MS);
+	/* The groups share the wait for HELLOs, but each gives its voters the time to catch up. */
+	const uint64_t end = MAX(c->began + SILENT_MS, now_ms() + MARGIN_WATCH_MS);
 
 	if (!c->nl || census_look(c))
 		return false;
@@ -224,6 +223,9 @@ static bool watch_voters(struct reload *r, struct census *c, uint64_t here)
 	do {
 		if (census_look(c))
 			return false;
+		/* This log is no better than the others that fill up. */
+		if (group_filling(&c->group))
+			c->facts.full = 0;
 	} while (!goes_on_without(c, here) && now_ms() < end && host_pause(r, POLL_MS));
 	return true;
 }

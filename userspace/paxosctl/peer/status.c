@@ -36,6 +36,8 @@ static const struct {
 	{ "journal-bad", TOLD_ROLLED_BACK },
 	{ "disk-fails", TOLD_BAD_DISK },
 	{ DISK_HANGS_ID, TOLD_BAD_DISK },
+	{ "trim-late", TOLD_FULL },
+	{ "log-filling", TOLD_FULL },
 	{ "no-service", TOLD_NO_SERVICE },
 };
 
@@ -160,21 +162,44 @@ void status_load(const char *group, struct status *s, uint64_t asked)
 		s->age = file.began >= asked ? 0 : (uint32_t)MAX(age, 1);
 }
 
+static uint32_t told_by_id(const char *id)
+{
+	size_t k;
+
+	for (k = 0; k < ARRAY_SIZE(told_by); k++)
+		if (!strcmp(id, told_by[k].id))
+			return told_by[k].told;
+	return 0;
+}
+
 uint32_t status_told(const struct status *s)
 {
-	uint32_t n, k, told = 0;
+	uint32_t n, told = 0;
 
 	for (n = 0; n < s->count; n++) {
 		if (!strncmp(s->finding[n].text, FILLING, strlen(FILLING)))
 			told |= TOLD_FULL;
-		for (k = 0; k < ARRAY_SIZE(told_by); k++)
-			if (!strcmp(s->finding[n].id, told_by[k].id))
-				told |= told_by[k].told;
+		told |= told_by_id(s->finding[n].id);
 	}
 	return told;
 }
 
-/* Get the TOLD_* of this node's journal. @g is the last group that @nl has got. */
+/* A busy log is filling most of the time, so only the service's last check can tell. */
+static bool log_stays_full(const char *name, const struct paxosnl_group *g)
+{
+	struct verdict v;
+	uint32_t i;
+
+	if (!group_filling(g) || !report_read_verdict(name, &v))
+		return false;
+	for (i = 0; i < v.count; i++)
+		if (told_by_id(v.finding[i].id) == TOLD_FULL ||
+		    !strcmp(v.finding[i].id, "application-stalled"))
+			return true;
+	return false;
+}
+
+/* Get the worst TOLD_* of this node's journal and log. @g is the last group that @nl has got. */
 uint32_t status_own_journal(const struct paxosnl *nl, const char *name,
 			    const struct paxosnl_group *g)
 {
@@ -182,7 +207,9 @@ uint32_t status_own_journal(const struct paxosnl *nl, const char *name,
 
 	if (group_cause(nl, g) == PAXOS_CAUSE_JOURNAL_BAD)
 		return TOLD_ROLLED_BACK;
-	return disk.error || disk_report_hangs(&disk) ? TOLD_BAD_DISK : 0;
+	if (disk.error || disk_report_hangs(&disk))
+		return TOLD_BAD_DISK;
+	return log_stays_full(name, g) ? TOLD_FULL : 0;
 }
 
 /* The helper is a job of this process. */
