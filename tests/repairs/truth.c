@@ -59,10 +59,15 @@ uint64_t state_reach(uint64_t hosts)
 /* Is there a quorum of journals, and a state from which the logs lead to the last entry? */
 bool group_survives(void)
 {
-	uint64_t journals = 0;
+	uint64_t journals = 0, longest = 0;
 
-	for_each_host(h)
+	for_each_host(h) {
 		journals |= h->votes ? bit_of(h) : 0;
+		longest = MAX(longest, h->prefix);
+	}
+	/* The new voters take over only with the whole log of the old ones. P23 */
+	if (longest < w.removal)
+		return false;
 	return is_quorum(&w.voters, journals) && is_quorum(&w.pending, journals) &&
 	       state_reach(UINT64_MAX) == w.decided;
 }
