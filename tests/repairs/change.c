@@ -33,8 +33,9 @@ static bool ask_heirs(const struct host *at, const struct host *subject, bool le
 			heirs->end = MAX(heirs->end, h->prefix);
 	for_each_host(h) {
 		struct holdings *has = &heirs->has[h->node - 1];
+		const enum lack lack = heirs_lack(heirs);
 
-		if (!heirs_lack(heirs))
+		if (!lack)
 			break;
 		heirs->unasked &= ~bit_of(h);
 		if (h == subject || !h->up)
@@ -42,7 +43,7 @@ static bool ask_heirs(const struct host *at, const struct host *subject, bool le
 		if (leaves && (!answers(at, h) || h->journal >= JOURNAL_FAILED))
 			continue;
 		*has = answers(at, h) ? host_answer(h) : (struct holdings){ h->trim, h->prefix };
-		if (heirs->has_state && heirs_lack(heirs) != LACKS_QUORUM && !prove_state(h, has))
+		if (heirs->has_state && lack != LACKS_QUORUM && !prove_state(h, has))
 			return false;
 		heirs->answered |= bit_of(h);
 	}

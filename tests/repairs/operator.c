@@ -21,7 +21,7 @@ static void copy_newest_files(struct host *to)
 {
 	const struct host *from = to;
 
-	if (!has_waited(PATIENCE))
+	if (!has_waited(2 * PATIENCE))
 		return;
 	for_each_host(h)
 		from = h->app.store > from->app.store ? h : from;
@@ -126,10 +126,10 @@ static void mend_journal(struct host *h)
 /* An old library cannot show a hang, so a finding that stays is a reason to restart its program. */
 static void restart_if_old(struct host *h)
 {
-	if (!h->app.old || w.now - h->advised_since < PATIENCE)
+	if (!h->app.old || !has_waited(PATIENCE) || w.now - h->restarted_at < PATIENCE)
 		return;
 	application_start(h);
-	h->advised_since = w.now;
+	h->restarted_at = w.now;
 }
 
 /* Follow each fault and warning. Returns false if the host says "works" and nothing else. */
@@ -159,7 +159,6 @@ bool follow_health(struct host *h, const struct report *r)
 		h->app.reports = PAXOSNL_HEALTH_GOOD;
 	if (r->no_service)
 		h->no_service = false;
-	h->advised_since = found ? h->advised_since ? : w.now : 0;
 	if (found)
 		restart_if_old(h);
 	return found;

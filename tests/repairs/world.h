@@ -120,7 +120,7 @@ struct host {
 	uint64_t failed_at;	/* when its disk last refused a transfer */
 	uint64_t failing_since;
 	uint64_t alone_since;	/* since when its filling log has waited for a second host */
-	uint64_t advised_since;	/* since when health has had findings, 0 = it has none */
+	uint64_t restarted_at;	/* when the operator last restarted an old application */
 };
 
 /* A copy of this structure, put back later, undoes all that has happened since. */
