@@ -184,10 +184,10 @@ static void transfer_end(struct host *h, int error)
 	h->child.event = (struct rebuild_event){ EVENT_RECEIVED, .error = error };
 }
 
-/* Each attempt holds the log of its source for a moment. */
+/* Each attempt holds the log of its source for a moment, unless there are enough copies. */
 static void fail_to_write(struct host *h)
 {
-	if (w.now - h->failed_at > MINUTE / 6)
+	if (w.now - h->failed_at > MINUTE / 6 || are_enough(certain_copies(h, 0)))
 		h->failing_since = w.now;
 	h->failed_at = w.now;
 	require(w.now - h->failing_since < 5 * MINUTE / 2, "5: a disk that fails backs off");

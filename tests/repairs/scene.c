@@ -10,6 +10,7 @@ const uint64_t rare_seeds[] = {
 	14672,	/* a running application loses its directory under "trim manual" */
 	17661,	/* a trim overtakes each save that a removal asks for */
 	17846,	/* a host leaves while a voter has an empty journal */
+	3000020, /* likewise, and a silent voter has never had the removal */
 	0
 };
 

@@ -20,18 +20,24 @@ static bool logs_go_on(const struct heirs *h, uint64_t from)
 /*
  * A removed node learns of no later change, so a silent voter may have left in its turn. A change
  * takes a window of instances, which only a quorum with the log up to the removal can decide.
+ * If a voter answers that it lacks that log, it may have been in that quorum and lost its journal.
  */
 static bool quorum_has_removal(const struct heirs *h)
 {
-	uint64_t holders = 0;
+	uint64_t holders = 0, doubtful = h->unasked;
+	bool went_on = false;
 	uint32_t i;
 
 	for_each_index(i, h->answered) {
 		if (h->has[i].prefix >= h->removal)
 			holders |= 1ull << i;
+		else
+			doubtful |= 1ull << i;
 		if (h->has[i].prefix >= h->removal + h->window)
-			holders |= ~h->answered & ~h->unasked;
+			went_on = true;
 	}
+	if (went_on && !(doubtful & h->voters.nodes))
+		holders = h->voters.nodes;
 	return nodes_count(holders & h->voters.nodes) >= margin_quorum(&h->voters);
 }
 
