@@ -33,7 +33,7 @@ static DEFINE_PER_CPU(struct scratch_lock, locks) = {
  * paxos_scratch_lock - keep other tasks off this CPU's scratch memory
  *
  * With PREEMPT_RT another task may run on this CPU while bottom halves are off. Without PREEMPT_RT
- * that cannot happen, so this function then only marks the memory as used.
+ * that cannot happen, so this function is then empty.
  *
  * The lock is recursive, for two reasons. First, the timer holds the lock while it calls
  * paxos_group_step(), and that function takes the lock again. Second, a task holds the lock while
@@ -55,7 +55,6 @@ void paxos_scratch_lock(void)
 		__acquire(&locks);
 	}
 	here->depth++;
-	this_cpu_write(paxos_scratch_used, true);
 }
 
 /**

@@ -99,18 +99,14 @@ struct paxos_scratch {
 	u8 clear[PAXOS_WIRE_LONG];
 };
 
-/* The CPU has called paxos_scratch_lock() since its memory was last cleared. */
+/* The CPU has called paxos_scratch() since its memory was last cleared. */
 DECLARE_PER_CPU(bool, paxos_scratch_used);
 
 #ifdef CONFIG_PREEMPT_RT
 void paxos_scratch_lock(void);
 void paxos_scratch_unlock(void);
 #else
-static inline void paxos_scratch_lock(void)
-{
-	this_cpu_write(paxos_scratch_used, true);
-}
-
+static inline void paxos_scratch_lock(void) { }
 static inline void paxos_scratch_unlock(void) { }
 #endif
 
@@ -123,6 +119,7 @@ DECLARE_PER_CPU(struct paxos_scratch *, paxos_scratches);
 static inline struct paxos_scratch *paxos_scratch(void)
 {
 	lockdep_assert_in_softirq();
+	this_cpu_write(paxos_scratch_used, true);
 	return this_cpu_read(paxos_scratches);
 }
 

@@ -47,9 +47,11 @@ void paxos_wipe_cpus(void)
 	unsigned int cpu;
 
 	cpus_read_lock();
-	for_each_online_cpu(cpu)
+	for_each_online_cpu(cpu) {
+		/* A mark that is set meanwhile comes from another group. */
 		if (data_race(per_cpu(paxos_scratch_used, cpu)))
 			queue_work_on(cpu, system_highpri_wq, per_cpu_ptr(&wipes, cpu));
+	}
 	cpus_read_unlock();
 }
 
