@@ -25,6 +25,7 @@ limits=(
 	'channel-long-9000		cost <= 58500'
 	'channel-long-9000,.*avx2	cost <= 41500'
 	'channel-sizes			.step.factor <= 1.35'
+	'channel-trimmed		cost/.usual <= 1.5'
 	'socket-append-root		cost <= 60000'
 	'socket-append-user		cost <= 60400'
 	'socket-stream-root		cost <= 8400'

@@ -34,6 +34,15 @@ channel-long-9000_run() {
 	network 3 9000 && channel_run channel-long-9000 paxos-key 4096 64 2000
 }
 
+# The first 100 commits after all nodes have trimmed 20,000 values, against the usual ones.
+channel-trimmed_run() {
+	local usual
+
+	usual=$(channel-alone_run) &&
+		TRIM=20000 channel_run channel-trimmed paxos-key 64 1 100 >/tmp/trimmed &&
+		jq -c --argjson usual "$usual" '.usual = $usual.instructions_per_commit' /tmp/trimmed
+}
+
 # Look for a jump in the cost of a value alone. "step" is the largest one, up or down.
 channel-sizes_run() {
 	local size rc=0

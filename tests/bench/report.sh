@@ -23,6 +23,9 @@ title='
 	elif .rates then
 		"\(.bytes) bytes, \(.outstanding) outstanding, five runs of \(.commits) commits: " +
 		"\(.rates[0]) to \(.rates[4]) commits a second, 99 % within \(.latency_p99 / 10000 | round / 100) ms"
+	elif .usual then
+		"the first \(.commits) commits after a trim: \(.instructions_per_commit) instructions " +
+		"each, the slowest \(.latency_max_instructions), and usually \(.usual)"
 	elif .step then
 		"values alone, \(.sizes[0].bytes) to \(.sizes[-1].bytes) bytes: \(.sizes[0].cost) to " +
 		"\(.sizes[-1].cost) instructions per commit; the largest step is from \(.step.from.cost) " +

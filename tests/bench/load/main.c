@@ -12,6 +12,8 @@
  * warms up with $WARM values. With $RATE, it is an open-loop client after the warm-up (see
  * clock_schedule()), and the latency of a value counts from the time when it was due.
  *
+ * With $TRIM, the warm-up has so many values, and each node then trims them.
+ *
  * LEARNER is the id of a node that the voters do not have as a member yet. The program adds this
  * node after the warm-up, and starts the measurement when the node begins to receive instances.
  */
@@ -24,15 +26,18 @@
 
 #include "clock.h"
 #include "learner.h"
+#include "node.h"
 #include "report.h"
 #include "target.h"
 
 #define NODES_MAX	15
+#define TRIM_KEEP	100	/* a node may still lack the last values */
 #define ADMIT_MAX	100000	/* fail if the learner has nothing after this many values */
 
 /**
  * struct load - a run
  * @target: the system that gets the values
+ * @trimmed: the group that is trimmed after the warm-up, NULL = none
  * @report: the sizes and the results
  * @warm: number of values before the measurement
  * @total: number of values that must complete before the measurement ends
@@ -43,6 +48,7 @@
  */
 struct load {
 	const struct target *target;
+	const char *trimmed;
 	struct report report;
 	uint64_t warm;
 	uint64_t total;
@@ -190,6 +196,24 @@ static void admit(struct load *load)
 	learner_begin(&load->report.lag);
 }
 
+/* Open all handles first, so that the measurement follows the trims at once. */
+static void trim(const struct load *load)
+{
+	const unsigned int nodes = load->report.nodes;
+	struct paxosnl *nl[NODES_MAX];
+	unsigned int i;
+
+	for (i = 0; i < nodes; i++)
+		nl[i] = node_open(i + 1);
+	for (i = 0; i < nodes; i++) {
+		const uint64_t prefix = node_prefix(nl[i], load->trimmed);
+
+		errno = -paxosnl_group_trim(nl[i], load->trimmed, prefix - TRIM_KEEP, true);
+		if (errno)
+			die("trim");
+	}
+}
+
 static void run(struct load *load)
 {
 	struct report *r = &load->report;
@@ -198,6 +222,8 @@ static void run(struct load *load)
 	bool open;
 
 	warm(load);
+	if (load->trimmed)
+		trim(load);
 	if (r->learner)
 		admit(load);
 	before = load->done;
@@ -236,6 +262,8 @@ static void prepare(struct load *load)
 	load->warm = (uint64_t)2 * r->outstanding + (load->count < 200 ? load->count : 200);
 	if (clock_pauses())
 		load->warm = parse(getenv("WARM") ? : "0", 0, 1000);
+	if (load->trimmed)
+		load->warm = parse(getenv("TRIM") ? : "", 2 * TRIM_KEEP, 1000000);
 	load->begun = array(load->warm + (r->learner ? ADMIT_MAX + more : 0) + load->count + more,
 			    sizeof(*load->begun));
 	r->latency = array(load->count + r->outstanding + more, sizeof(*r->latency));
@@ -269,6 +297,7 @@ int main(int argc, char **argv)
 		fprintf(stderr, "load: RATE needs the system etcd, and OUTSTANDING 1\n");
 		return 1;
 	}
+	load.trimmed = getenv("TRIM") ? argv[6] : NULL;
 	clock_check();
 	/* Map all pages now, because page faults would add instructions to the result. */
 	if (mlockall(MCL_CURRENT | MCL_FUTURE))
