@@ -663,6 +663,15 @@ static void trimmed_pages_do_not_count_as_used(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, told, node->pool.used);
 }
 
+static void long_values_count_as_used_beside_short_trimmed_ones(struct kunit *test)
+{
+	struct cluster_node *node = new_trimmed_node(test);
+	const u64 before = paxos_reap_used(&node->core.log);
+	const struct paxos_value *value = cluster_value(node, 2, PAXOS_VALUE_MAX);
+
+	KUNIT_EXPECT_EQ(test, paxos_reap_used(&node->core.log), before + paxos_value_memory(value));
+}
+
 static void random_messages_never_lower_the_prefix(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -779,6 +788,7 @@ static struct kunit_case step_cases[] = {
 	KUNIT_CASE(tick_frees_one_page_unless_idle_or_nearly_full),
 	KUNIT_CASE(full_pool_gets_its_reserve_from_trimmed_pages),
 	KUNIT_CASE(trimmed_pages_do_not_count_as_used),
+	KUNIT_CASE(long_values_count_as_used_beside_short_trimmed_ones),
 	KUNIT_CASE(released_value_is_reclaimed_by_the_next_step),
 	KUNIT_CASE(random_messages_never_lower_the_prefix),
 	{}

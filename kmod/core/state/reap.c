@@ -5,6 +5,8 @@
  */
 #include "reap.h"
 
+#define SAMPLES	4
+
 static void reap_pages(struct paxos_log *log, unsigned int pages)
 {
 	paxos_log_reap(log, pages);
@@ -43,17 +45,37 @@ noinline void paxos_reap_step(struct paxos_log *log, bool ticks)
 	}
 }
 
+/* Get the mean bytes of some instances in a page, with their slots. */
+static u64 sample_page(const struct paxos_log *log, u64 page)
+{
+	const struct paxos_slot *slot = *paxos_log_page_entry(log, page);
+	u64 bytes = 0;
+	unsigned int i;
+
+	if (!slot)
+		return 0;
+	for (i = 0; i < SAMPLES; i++)
+		if (slot[i].chosen)
+			bytes += paxos_value_memory(slot[i].chosen);
+	return bytes / SAMPLES + PAXOS_CHUNK_PAGE_SIZE / PAXOS_SLOTS_PER_PAGE;
+}
+
 /*
- * Estimate the bytes that wait to be freed, from their share of the instances. If they counted as
- * used, programs would take a log that they have just trimmed for a full one.
+ * Estimate the bytes that wait to be freed. If they counted as used, programs would take a log that
+ * they have just trimmed for a full one. But too little use would mislead them more, so take the
+ * least of three sizes for an instance: the log's mean, and a sample from each end of these pages.
  */
 noinline u64 paxos_reap_pending(const struct paxos_log *log)
 {
 	const u64 end = min(log->head, log->trim / PAXOS_SLOTS_PER_PAGE);
 	const u64 trimmed = (end - min(end, log->tail)) * PAXOS_SLOTS_PER_PAGE;
 	const u64 all = trimmed + log->top - log->trim;
+	u64 oldest, newest, mean;
 
 	if (!trimmed || all > U32_MAX)
 		return 0;
-	return div_u64(log->pool->used, (u32)all) * trimmed;
+	mean = div_u64(log->pool->used, (u32)all);
+	oldest = sample_page(log, log->tail);
+	newest = sample_page(log, end - 1);
+	return min(mean, min(oldest, newest)) * trimmed;
 }
