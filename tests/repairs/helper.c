@@ -45,8 +45,10 @@ static struct trim_plan follow_rule(struct host *h, const struct trim_view *v,
 		return plan;
 	if (!can_write(h) || !kernel_allows_trim(plan.limit))
 		return plan;
-	if (plan.action == TRIM_BY_SESSIONS)
+	if (plan.action == TRIM_BY_SESSIONS) {
 		h->files.sessions = plan.limit;
+		h->files.damaged = false;
+	}
 	begin_log_after(h, plan.limit);
 	return plan;
 }
@@ -200,6 +202,7 @@ static void receive_sessions(struct host *h)
 	if (own_state(h) || (h->files.mark && w.policy == PAXOS_TRIM_AUTO))
 		return transfer_end(h, -EBUSY);
 	h->files.sessions = h->child.offer;
+	h->files.damaged = false;
 	transfer_end(h, 0);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests the warning of a log that would not last for a rebuild. The linker replaces the clock. */
+/* Tests the advice of health about the log that a rebuild needs. The linker replaces the clock. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -98,6 +98,23 @@ static void overtaken_rebuild_names_its_size_for_a_day(void)
 	check(warns_after(10, 0) && !warns_after(86400, 0));
 }
 
+static void only_log_after_the_last_state_is_kept(void)
+{
+	const struct rebuild_view v = {
+		.log = { .file = FILE_STATE, .instance = 5, .trim = 20, .prefix = 50 },
+		.has_sessions = true,
+	};
+	struct holdings older = { .state = 10, .trim = 10, .prefix = 30 };
+	const struct holdings later = { .trim = 40, .prefix = 50 };
+	const struct remedy_members m = {
+		.asked = 7, .voting = 7, .quorum = 2, .has = { &later, &later, &older },
+	};
+
+	check(remedy_choose(&v, &m).loss == STATE_OLDER && !remedy_choose(&v, &m).new_journal);
+	older.prefix = 40;
+	check(remedy_choose(&v, &m).new_journal);
+}
+
 int main(void)
 {
 	if (!mkdtemp(root) || chdir(root) || setenv("PAXOS_RUN_DIR", root, 1))
@@ -108,5 +125,6 @@ int main(void)
 	run(recovery_and_catching_up_are_no_writes);
 	run(measured_rebuild_replaces_the_guess);
 	run(overtaken_rebuild_names_its_size_for_a_day);
+	run(only_log_after_the_last_state_is_kept);
 	return system("rm -r \"$PAXOS_RUN_DIR\"") ? 2 : finish();
 }

@@ -43,6 +43,21 @@ static enum state_loss loss_with(const struct rebuild_view *v, const struct hold
 	return v->wanted && v->position >= h->trim ? STATE_STRANDED : STATE_NOWHERE;
 }
 
+/* Up to which instance do the members' logs lead from @prefix, without this node's log? */
+static uint64_t reach_of_logs(const struct remedy_members *m, uint64_t prefix)
+{
+	uint64_t before;
+	uint32_t i;
+
+	do {
+		before = prefix;
+		for_each_index(i, m->asked)
+			if (m->has[i] && m->has[i]->trim <= prefix)
+				prefix = MAX(prefix, m->has[i]->prefix);
+	} while (prefix > before);
+	return prefix;
+}
+
 struct remedy remedy_choose(const struct rebuild_view *v, const struct remedy_members *m)
 {
 	struct remedy best = { STATE_NOWHERE };
@@ -57,7 +72,8 @@ struct remedy remedy_choose(const struct rebuild_view *v, const struct remedy_me
 	}
 	if (!best.node && !remedy_misses_state(v))
 		best.loss = STATE_FINE;
-	best.new_journal = best.loss == STATE_OLDER && successors >= m->quorum;
+	best.new_journal = best.loss == STATE_OLDER && successors >= m->quorum &&
+			   reach_of_logs(m, m->has[best.node - 1]->prefix) >= v->log.prefix;
 	return best;
 }
 
