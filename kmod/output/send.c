@@ -138,9 +138,9 @@ static void send_train_to(struct paxos_group *group, u64 to, bool whole,
 }
 
 /* Write the messages from @out to @end to &paxos_scratch.page, which has room for them. */
-static __always_inline void seal_train(struct paxos_group *group, struct paxos_scratch *scratch,
-				       const struct paxos_out *out, const struct paxos_out *end,
-				       struct paxos_payload *p)
+static void seal_train(struct paxos_group *group, struct paxos_scratch *scratch,
+		       const struct paxos_out *out, const struct paxos_out *end,
+		       struct paxos_payload *p)
 {
 	struct page_frag *frag = &scratch->page;
 	u8 *bytes = page_address(frag->page) + frag->offset;
