@@ -98,6 +98,12 @@ void paxos_run_plan_write(struct paxos_group *group)
 		paxos_thread_wake_after(group->writer, at - now);
 }
 
+/* The pool's bytes include trimmed pages, so a log within its eighth by them has not got fuller. */
+static bool stays_in_eighth(const struct paxos_group *group)
+{
+	return group->pool.used - 1 - group->eighth < group->log_size / 8;
+}
+
 /* Returns &step_result.fuller. */
 static bool update_eighth(struct paxos_group *group)
 {
@@ -157,7 +163,9 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 	}
 	result->peers = bits & PAXOS_STEP_PEERS;
 	result->held = bits & PAXOS_STEP_HELD;
-	result->fuller = update_eighth(group);
+	/* Trims are requests, so a message need not look for a log that has got emptier. */
+	if (event->type != PAXOS_EVENT_MESSAGE || !stays_in_eighth(group))
+		result->fuller = update_eighth(group);
 	result->refill = (bits & PAXOS_STEP_MEMORY) && paxos_pool_wants_worker(&group->pool);
 	result->low = bits & PAXOS_STEP_REFILL;
 	if (group->write_at)
