@@ -298,6 +298,11 @@ static void put_genl(struct writer *w, uint8_t command)
 
 	if (at)
 		memcpy(at, &genl, sizeof(genl));
+	/* The library refuses these replies without a node. The input can give another one. */
+	if (kernel.honest && command == PAXOS_CMD_GROUP_GET)
+		put(w, PAXOS_A_GROUP_NODE, &(uint32_t){ 1 }, sizeof(uint32_t));
+	if (kernel.honest && command == PAXOS_CMD_MEMBER_GET)
+		put(w, PAXOS_A_MEMBER_NODE, &(uint32_t){ 2 }, sizeof(uint32_t));
 	put_attrs(w, 0);
 }
 

@@ -162,7 +162,7 @@ static int group_get_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	struct paxosnl_group *group = data;
 
 	group_decode(nl, nlh, group);
-	if (!group->name)
+	if (!group->name || !nl_is_node(group->node))
 		return nl_error(nl, -EBADMSG, NULL);
 	return 0;
 }

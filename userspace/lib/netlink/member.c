@@ -87,7 +87,7 @@ static int member_get_cb(struct paxosnl *nl, const struct nlmsghdr *nlh,
 	struct paxosnl_member *member = data;
 
 	member_decode(nl, nlh, member);
-	if (!member->group)
+	if (!member->group || !nl_is_node(member->node))
 		return nl_error(nl, -EBADMSG, NULL);
 	return 0;
 }

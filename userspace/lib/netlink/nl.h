@@ -203,6 +203,12 @@ void nl_address(struct paxosnl_address *address, const struct nlattr *ipv4,
 void nl_put_address(struct nlmsghdr *nlh, uint16_t ipv4, uint16_t ipv6,
 		    uint16_t port, const struct paxosnl_address *address);
 
+/* Programs index arrays by the node in a reply. */
+static inline bool nl_is_node(uint32_t node)
+{
+	return node >= 1 && node <= PAXOS_NODE_MAX;
+}
+
 /* event.c calls these decoders, which are defined in other files. */
 int submitted_decode(struct paxosnl *nl, const struct nlmsghdr *nlh,
 		     struct paxosnl_submitted *submitted);
