@@ -18,6 +18,10 @@ ALSO :=
 MAIN :=
 export COMMAND :=
 
+ifneq ($(and $(word 2,[$(CURDIR)]),$(filter-out help clean,$(or $(MAKECMDGOALS),all))),)
+$(error the path "$(CURDIR)" has a space, which make cannot handle: use a path without one)
+endif
+
 ktap = set -o pipefail; $(1) | scripts/ktap
 SHELL := bash
 
@@ -52,7 +56,8 @@ deb:
 	@scripts/deb
 
 #: make install   install the library, the tool and the module; the module is for the kernel in
-#:                KDIR, or else for the running kernel; DESTDIR=DIR installs below DIR
+#:                KDIR, or else for the running kernel; DESTDIR=DIR installs below DIR; with
+#:                PREFIX=DIR, an ordinary user installs the library and the programs there
 .PHONY: install
 install:
 	@scripts/install "$(KDIR)" "$(DESTDIR)"

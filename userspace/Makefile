@@ -16,6 +16,8 @@
 ABI := 0
 
 PREFIX ?= /usr/local
+# Not every shell expands the tilde in PREFIX=~/DIR.
+override PREFIX := $(patsubst ~/%,$(HOME)/%,$(PREFIX))
 DESTDIR ?=
 BINDIR ?= $(PREFIX)/bin
 SBINDIR ?= $(PREFIX)/sbin
@@ -31,6 +33,20 @@ UNITDIR ?= $(PREFIX)/lib/systemd/system
 NEEDRESTART ?= /etc/needrestart/conf.d/paxos-local.conf
 LDSOCONF ?= /etc/ld.so.conf.d/paxos-local.conf
 WIRESHARKDIR ?= $(LIBDIR)/wireshark/plugins
+# An ordinary user installs only below PREFIX, and nothing that sets up the host.
+personal := $(if $(DESTDIR),,$(filter-out 0,$(shell id -u)))
+
+# make splits a path at each space, and would then read, write or delete other files.
+refuse_space = $(if $(word 2,[$(2)]),$(error $(1) "$(2)" has a space, which make cannot handle: \
+	use a path without one))
+$(call refuse_space,the path,$(if $(filter /%,$(MAKEFILE_LIST)),,$(CURDIR)/)$(strip $(MAKEFILE_LIST)))
+$(foreach name,build LLHTTP,$(call refuse_space,$(name),$($(name))))
+ifneq ($(filter install% uninstall,$(MAKECMDGOALS)),)
+$(foreach name,DESTDIR PREFIX BINDIR SBINDIR LIBDIR INCLUDEDIR MANDIR COMPLETIONDIR DATADIR \
+	SPECDIR SYSUSERSDIR UNITDIR NEEDRESTART LDSOCONF WIRESHARKDIR, \
+	$(call refuse_space,$(name),$($(name))))
+$(if $(DESTDIR)$(filter /%,$(PREFIX)/),,$(error invalid PREFIX "$(PREFIX)": expected an absolute path))
+endif
 
 SANITIZE ?=
 V ?=
@@ -50,9 +66,12 @@ warnings := -Wall -Wextra -Wconversion -Wmissing-prototypes \
 	    -Wstrict-prototypes -Wno-missing-field-initializers $(werror)
 sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all \
 	      -fno-omit-frame-pointer
-flags := -std=gnu11 -D_GNU_SOURCE $(warnings) $(CPPFLAGS) $(CFLAGS) \
+flags_with = -std=gnu11 -D_GNU_SOURCE $(1) $(CPPFLAGS) $(CFLAGS) \
 	 $(if $(SANITIZE),$(sanitizers)) -MMD -MP \
 	 -I$(here)lib -I$(top)/uapi
+flags := $(call flags_with,$(warnings))
+# For the code of others. A filter would also drop a -Wall of CFLAGS, which its other flags need.
+foreign_flags := $(call flags_with,)
 lib_cflags := $(shell $(PKG_CONFIG) --cflags libmnl libsodium)
 lib_libs := $(shell $(PKG_CONFIG) --libs libmnl libsodium) -pthread
 jansson_cflags := $(shell $(PKG_CONFIG) --cflags jansson)
@@ -78,8 +97,7 @@ static := $(build)/libpaxosnl.a
 internal := $(build)/obj/internal.a
 
 .PHONY: all
-all: $(shared) $(build)/libpaxosnl.so $(static) $(build)/libpaxosnl.pc \
-     $(build)/paxosctl
+all: $(shared) $(build)/libpaxosnl.so $(static) $(build)/paxosctl
 
 $(build)/obj/lib/%.o: $(here)lib/%.c $(top)/VERSION $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
@@ -149,14 +167,6 @@ $(static): $(lib_objects)
 	@$(OBJCOPY) --wildcard --keep-global-symbol='paxosnl_*' $(build)/obj/paxosnl.o
 	$(call say,AR)$(AR) rcs $@ $(build)/obj/paxosnl.o
 
-# Always build this file, because PREFIX may have changed.
-.PHONY: force
-$(build)/libpaxosnl.pc: $(here)lib/libpaxosnl.pc.in force
-	@mkdir -p $(@D)
-	$(call say,GEN)sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' \
-	    -e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|' \
-	    $< >$@
-
 # Link the library into the tool, so that the tool also runs on a host without libpaxosnl.
 $(build)/paxosctl: $(ctl_objects) $(internal)
 	@mkdir -p $(@D)
@@ -214,14 +224,16 @@ promises: all
 levels:
 	@$(top)/scripts/levels | $(top)/scripts/ktap
 
+# The dynamic loader does not search a user's own directory.
+rpath := -Wl,-rpath,$${libdir}
+
 .PHONY: install
 install: all
 	@[ -n "$(filter install-kv,$^)" ] || [ ! -e $(DESTDIR)$(BINDIR)/paxos-kv ] || ! echo >&2 \
 		'$(BINDIR)/paxos-kv would stay old: install the libraries that it needs, or delete it'
 	$(INSTALL) -d $(DESTDIR)$(SBINDIR) $(DESTDIR)$(LIBDIR)/pkgconfig \
 		$(DESTDIR)$(INCLUDEDIR)/linux $(DESTDIR)$(MANDIR)/man3 $(DESTDIR)$(MANDIR)/man8 \
-		$(DESTDIR)$(COMPLETIONDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)/etc/paxos \
-		$(DESTDIR)/var/lib/paxos $(DESTDIR)$(BINDIR)
+		$(DESTDIR)$(COMPLETIONDIR) $(DESTDIR)$(BINDIR)
 	$(INSTALL) -m 755 $(build)/paxosctl $(DESTDIR)$(SBINDIR)/
 # Where sbin is a link to bin, the link below would replace the program.
 	[ $(DESTDIR)$(BINDIR) -ef $(DESTDIR)$(SBINDIR) ] || \
@@ -229,8 +241,11 @@ install: all
 	$(INSTALL) -m 755 $(shared) $(DESTDIR)$(LIBDIR)/
 	ln -sf $(notdir $(shared)) $(DESTDIR)$(LIBDIR)/libpaxosnl.so
 	$(INSTALL) -m 644 $(static) $(DESTDIR)$(LIBDIR)/
-	$(INSTALL) -m 644 $(build)/libpaxosnl.pc \
-		$(DESTDIR)$(LIBDIR)/pkgconfig/
+	sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@LIBDIR@|$(LIBDIR)|' \
+		-e 's|@INCLUDEDIR@|$(INCLUDEDIR)|' -e 's|@VERSION@|$(VERSION)|' \
+		-e 's|@RPATH@|$(if $(personal), $(rpath))|' \
+		$(here)lib/libpaxosnl.pc.in >$(DESTDIR)$(LIBDIR)/pkgconfig/libpaxosnl.pc
+	chmod 644 $(DESTDIR)$(LIBDIR)/pkgconfig/libpaxosnl.pc
 	$(INSTALL) -m 644 $(addprefix $(here)lib/,$(headers)) $(DESTDIR)$(INCLUDEDIR)/
 	$(INSTALL) -m 644 $(top)/uapi/linux/paxos.h $(top)/uapi/linux/paxos_channel.h \
 		$(DESTDIR)$(INCLUDEDIR)/linux/
@@ -247,6 +262,13 @@ install: all
 	$(INSTALL) -D -m 644 -t $(DESTDIR)$(DATADIR) $(here)prometheus/alerts.yml
 	$(INSTALL) -D -m 644 -t $(DESTDIR)$(SPECDIR) $(top)/uapi/specs/paxos.yaml
 	$(INSTALL) -D -m 644 -t $(DESTDIR)$(WIRESHARKDIR) $(here)wireshark/paxos.lua
+ifneq ($(personal),)
+	@printf '%s\n' 'Installed below $(PREFIX), without the module and the units. To use it:' \
+		'  export PATH=$(BINDIR):$$PATH' \
+		'  export PKG_CONFIG_PATH=$(LIBDIR)/pkgconfig  # for C' \
+		'  export LD_LIBRARY_PATH=$(LIBDIR)  # for Python'
+else
+	$(INSTALL) -d $(addprefix $(DESTDIR),$(UNITDIR) /etc/paxos /var/lib/paxos)
 	for unit in $(units); do \
 		sed 's|@SBINDIR@|$(SBINDIR)|; s|@BINDIR@|$(BINDIR)|' \
 			$(here)systemd/$$unit.service.in >$(DESTDIR)$(UNITDIR)/$$unit.service && \
@@ -264,6 +286,7 @@ install: all
 	$(if $(DESTDIR),,ldconfig -p | grep -qF $(notdir $(shared)) || \
 		{ echo $(LIBDIR) >$(LDSOCONF) && ldconfig; })
 	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
+endif
 
 # After the reload, running units use the packaged files, if there are any.
 .PHONY: uninstall
@@ -280,13 +303,15 @@ uninstall:
 		$(addprefix $(DESTDIR)$(MANDIR)/,man8/paxosctl.8 man3/libpaxosnl.3 man3/paxosnl_*.3) \
 		$(addprefix $(DESTDIR),$(MANDIR)/man8/paxos-kv.8 $(SYSUSERSDIR)/paxos-kv.conf) \
 		$(units:%=$(DESTDIR)$(UNITDIR)/%.service) \
-		$(addprefix $(DESTDIR),$(UNITDIR)/paxos-tunnels.target $(wg_dropins)/paxos.conf \
-			$(NEEDRESTART) $(LDSOCONF))
+		$(addprefix $(DESTDIR),$(UNITDIR)/paxos-tunnels.target $(wg_dropins)/paxos.conf)
 	for dir in $(addprefix $(DESTDIR),$(DATADIR) $(wg_dropins)); do \
 		[ ! -d $$dir ] || rmdir --ignore-fail-on-non-empty $$dir || exit; \
 	done
+ifeq ($(personal),)
+	rm -f $(addprefix $(DESTDIR),$(NEEDRESTART) $(LDSOCONF))
 	$(if $(DESTDIR),,ldconfig)
 	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
+endif
 
 include $(here)kv/build.mk
 

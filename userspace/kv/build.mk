@@ -14,7 +14,8 @@ kv_possible := $(shell $(PKG_CONFIG) --exists $(kv_packages) && command -v $(PRO
 ifeq ($(filter no,$(kv_possible)),)
 
 kv_generated := $(build)/obj/kv/proto
-kv_flags := $(flags) $(shell $(PKG_CONFIG) --cflags $(kv_packages)) -I$(here)kv \
+kv_cflags := $(shell $(PKG_CONFIG) --cflags $(kv_packages))
+kv_flags := $(flags) $(kv_cflags) -I$(here)kv \
 	$(llhttp_flags) -I$(kv_generated) -DPAXOS_VERSION='"$(VERSION)"'
 kv_libs := $(shell $(PKG_CONFIG) --libs $(kv_packages)) $(lib_libs)
 kv_objects := $(patsubst $(here)%.c,$(build)/obj/%.o,$(wildcard $(here)kv/*.c $(here)kv/*/*.c)) \
@@ -31,11 +32,11 @@ $(kv_generated)/made: $(here)kv/api.proto $(here)kv/log.proto
 	@touch $@
 
 $(kv_generated)/api.pb-c.o $(kv_generated)/log.pb-c.o: $(kv_generated)/made
-	$(call say,CC)$(CC) $(filter-out $(warnings),$(kv_flags)) -c -o $@ $(@:.o=.c)
+	$(call say,CC)$(CC) $(foreign_flags) $(kv_cflags) -c -o $@ $(@:.o=.c)
 
 $(build)/obj/llhttp/%.o: $(llhttp_dir)/%.c
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(filter-out $(warnings),$(flags)) $(llhttp_flags) -c -o $@ $<
+	$(call say,CC)$(CC) $(foreign_flags) $(llhttp_flags) -c -o $@ $<
 
 $(build)/obj/kv/%.o: $(here)kv/%.c $(kv_generated)/made $(top)/VERSION
 	@mkdir -p $(@D)

@@ -39,7 +39,7 @@ static bool is_purged(uint64_t purges)
 void defragment_step(void)
 {
 	struct waiter *w, *later;
-	const char *failure;
+	const char *failure = NULL;
 
 	if (abandoned.waits && server.store && is_purged(abandoned.purges)) {
 		abandoned.waits = false;

@@ -150,7 +150,7 @@ static int claimant_wait(struct claimant *c, struct paxosnl_lock *lock)
 static int claimant_hold(struct claimant *c, struct paxosnl_lock *lock)
 {
 	struct pollfd fds[2] = { { paxosnl_log_fd(c->log), POLLIN } };
-	struct guard guard;
+	struct guard guard = { .fd = -1 };
 	char token[24];
 	int rc;
 
