@@ -303,7 +303,7 @@ html:
 	@$(call ktap,scripts/html)
 
 #: make dkms-install
-#:                likewise, but put the module's source into /usr/src, for "dkms install"
+#:                install the programs, and the module's source in /usr/src for "dkms install"
 .PHONY: dkms-install
 dkms-install:
 	@scripts/install --dkms "$(DESTDIR)"
