@@ -134,12 +134,11 @@ is_offered() {
 
 # as_app HOST COMMAND [OUTPUT...]. The units of a group that was set up by hand make no sockets.
 as_app() {
-	local name=$group root=/proc/${init[$1]}/root
+	local root=/proc/${init[$1]}/root
 
-	[[ $2 != *' solo '* ]] || name=solo
-	[ -e "$root/etc/paxos/service/$name.conf" ] || return 0
-	at "$1" paxosctl service allow "$name" user app
-	wait_for 30 test -S "$root/run/paxos/$name/write"
+	[ -e "$root/etc/paxos/service/$group.conf" ] || return 0
+	at "$1" paxosctl service allow "$group" user app
+	wait_for 30 test -S "$root/run/paxos/$group/write"
 	twice "$1" app "${@:2}"
 }
 
