@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import pathlib
+import shutil
 import signal
 import ssl
 import tempfile
@@ -16,12 +17,14 @@ import ktap
 from gateway import PATIENCE, Gateway
 from ktap import wait_for
 from rpc import Rpc
-from servers import Etcd, Group, etcdctl_line, output, ports, refuses
+from servers import Background, Clock, Etcd, Group, etcdctl_line, output, ports, refuses
 
 HEALTH = "/grpc.health.v1.Health/"
 SERVING, NOT_SERVING, UNKNOWN = b"\x08\x01", b"\x08\x02", b"\x08\x03"
 LEAF = "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n"
 AUTHORITY = "basicConstraints=critical,CA:TRUE\nkeyUsage=keyCertSign\n"
+EXPIRY = "paxos_kv_certificate_expiry_seconds"
+DAY = 86_400
 
 
 def version_can_be_set():
@@ -89,10 +92,10 @@ def issue(name, issuer="ca", extensions=LEAF, valid=(-100, 10_000)):
 
 
 @contextlib.contextmanager
-def serving(name):
+def serving(name, key="key", authority="ca.pem"):
     with Group(1, start=False) as group:
         url = f"https://127.0.0.1:{next(ports)}"
-        group[1].start("--listen", url, "--cert", f"{name}.pem", "--key", "key", "--ca", "ca.pem")
+        group[1].start("--listen", url, "--cert", f"{name}.pem", "--key", key, "--ca", authority)
         yield group[1], url
 
 
@@ -147,6 +150,92 @@ def early_certificate_is_taken_once_it_is_valid():
             {"renewed"}
 
 
+def renewal_is_taken_once_it_is_good() -> None:
+    issue("live")
+    issue("expired", valid=(-100, -50))
+    output("openssl req -x509 -newkey ed25519 -nodes -subj /CN=next -keyout next.key -out next.pem "
+           "-CA ca.pem -CAkey key -addext subjectAltName=IP:127.0.0.1".split())
+    pathlib.Path("half.pem").write_text(pathlib.Path("next.pem").read_text()[:300])
+    shutil.copy("key", "live.key")
+    with serving("live", "live.key") as (server, url):
+        for name, cause in (("absent", "No such file"), ("half", "must be in PEM"),
+                            ("expired", "has expired"), ("next", "does not belong")):
+            os.symlink(f"{name}.pem", "link")
+            os.rename("link", "live.pem")
+            assert shown_name(url, "good") == shown_name(url, "good") == "live"
+            assert cause in server.said()
+        said = server.said().count("stays in use")
+        assert shown_name(url, "good") and server.said().count("stays in use") == said
+        shutil.copy("next.key", "live.key")
+        assert shown_name(url, "good") == "next"
+    os.remove("live.pem")
+
+
+def only_a_signal_reads_the_authority() -> None:
+    issue("live")
+    issue("other", None, AUTHORITY)
+    issue("stranger", "other")
+    shutil.copy("ca.pem", "trusted.pem")
+    with serving("live", authority="trusted.pem") as (server, url):
+        shutil.copy("other.pem", "trusted.pem")
+        shutil.copy("good.pem", "live.pem")
+        assert [shown_name(url, name) for name in ("good", "stranger")] == ["good", None]
+        # The authority waits with this certificate, and passes to the one that replaces it.
+        issue("live", valid=(5000, 10_000))
+        server.process.send_signal(signal.SIGHUP)
+        wait_for(lambda: "the new certificates" in server.said())
+        os.remove("trusted.pem")
+        issue("live")
+        assert [shown_name(url, name) for name in ("good", "stranger")] == [None, "live"]
+
+
+def key_from_a_pipe_is_read_once() -> None:
+    os.mkfifo("pipe")
+    with Background(["cp", "key", "pipe"]), serving("good", "pipe") as (_, url):
+        assert shown_name(url, "good") == "good"
+
+
+def end_of(name: str) -> int:
+    line = output(f"openssl x509 -noout -enddate -in {name}.pem".split())
+    return ssl.cert_time_to_seconds(line.strip().split("=")[1])
+
+
+def expiry_is_a_warning_and_then_an_alarm() -> None:
+    def health_is(status: int, text: str, *words: str) -> bool:
+        done = group.ctl(1, "group", "health", "demo", *words, check=False)
+        said = (done.stdout + done.stderr).decode()
+        return done.returncode == status and (text in said if text else "certificate" not in said)
+
+    issue("live", valid=(-100, 365 * DAY))
+    end = end_of("live")
+    date = time.strftime("%F %T UTC", time.gmtime(end))
+    with Group(1, start=False) as group:
+        server, clock = group[1], Clock(group)
+        clock.advance(334 * DAY)
+        clock.start(server, "--listen", "https://127.0.0.1:0", "--cert", "live.pem", "--key", "key")
+        wait_for(lambda: health_is(0, ""))
+        clock.advance(2 * DAY)
+        wait_for(lambda: health_is(0, f"expires at {date}"))
+        assert server.is_ready("/health")
+        server.call("Alarm", action="ACTIVATE", memberID=1, alarm="NOSPACE")
+        wait_for(lambda: health_is(2, f"also has a certificate that expires at {date}"))
+        server.etcdctl("alarm", "disarm")
+
+        issue("live", valid=(367 * DAY, 371 * DAY))
+        wait_for(lambda: "once it is valid" in server.said())
+        clock.advance(end - clock.now)
+        wait_for(lambda: health_is(2, f"paxos-kv has a certificate that expired at {date}"))
+        assert health_is(0, "expired", "skip-alarms") and server.metric(EXPIRY) == end
+        assert not server.is_ready("/health")
+        assert all(map(server.is_ready, ("/livez", "/readyz", "/health?exclude=CERTIFICATE")))
+
+        clock.advance(3 * DAY)
+        wait_for(lambda: health_is(0, ""))
+        assert server.is_ready("/health") and server.metric(EXPIRY) == end_of("live")
+        clock.advance(5 * DAY // 2)
+        wait_for(lambda: health_is(0, "expires at"))
+
+
 def error_names_the_bad_file():
     output("openssl genpkey -algorithm ed25519 -out wrong".split())
     for cert, key, authority, text in (
@@ -170,4 +259,6 @@ with tempfile.TemporaryDirectory() as home:
     ktap.run([version_can_be_set, health_and_logins_answer_as_in_etcd, health_follows_the_group,
               member_list_leads_to_no_wrong_server, certificates_need_no_key_usage_for_signatures,
               refused_client_is_logged_with_address_and_cause,
-              early_certificate_is_taken_once_it_is_valid, error_names_the_bad_file])
+              early_certificate_is_taken_once_it_is_valid, renewal_is_taken_once_it_is_good,
+              only_a_signal_reads_the_authority, key_from_a_pipe_is_read_once,
+              expiry_is_a_warning_and_then_an_alarm, error_names_the_bad_file])

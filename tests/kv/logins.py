@@ -22,8 +22,8 @@ from draw import QUICK
 from gateway import PATHS, PATIENCE, Gateway, Refused
 from ktap import wait_for
 from rpc import Rpc, methods, refusal
-from servers import (Background, Etcd, Group, ask, certify, etcdctl_line, events, output, ports,
-                     preload, refuses)
+from servers import (Background, Clock, Etcd, Group, ask, certify, etcdctl_line, events, output,
+                     ports, refuses)
 
 ALL = {"key": b"\0", "range_end": b"\0"}
 APP = {"key": b"app/", "range_end": b"app0"}
@@ -356,26 +356,6 @@ def u6_token_is_signed_and_expires():
         assert wait_for(lambda: outcome(short.call, "Range", **APP)) == BAD_TOKEN
         Rpc(group[2].url, token=good).call("Put", key=b"app/a")
         assert events(stream, 1)
-
-
-class Clock:
-    """The date of the servers that it starts, which moves only when the test says so."""
-
-    def __init__(self, group):
-        self.file, self.now = pathlib.Path(group.dir.name, "date"), int(time.time())
-        # The servers of the mutants have ASan, which must let this time() come before its own.
-        self.prefix = [*preload(group.dir.name, "date.c"), f"DATE={self.file}",
-                       "ASAN_OPTIONS=verify_asan_link_order=0"]
-        self.file.touch()
-        self.advance(0)
-
-    def advance(self, seconds):
-        self.now += seconds
-        os.utime(self.file, (self.now, self.now))
-
-    def start(self, server, *options):
-        server.launch(*options, prefix=self.prefix)
-        wait_for(server.is_ready)
 
 
 def with_leases(root):

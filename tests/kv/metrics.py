@@ -13,7 +13,7 @@ import ktap
 from gateway import Gateway, Refused
 from ktap import wait_for
 from rpc import Rpc
-from servers import Etcd, Group, ask, output, refuses
+from servers import Etcd, Group, ask, certify, output, refuses
 
 PAGE = pathlib.Path(__file__).parents[2] / "Documentation/admin/etcd.rst"
 FAULTS = "Unknown|FailedPrecondition|ResourceExhausted|Internal|Unavailable|DataLoss"
@@ -143,7 +143,11 @@ def process_and_commits_are_measured():
 
 
 def names_are_those_of_etcd():
-    with Etcd(None, "--metrics", "extensive") as etcd, Group(1) as group:
+    with Etcd(None, "--metrics", "extensive") as etcd, Group(1, start=False) as group:
+        home = pathlib.Path(group.dir.name)
+        certify(home, "server")
+        group[1].start("--listen", "https://127.0.0.1:0", "--cert", home / "server.pem", "--key",
+                       home / "server.key")
         for url in (etcd.url, group[1].url):
             Rpc(url).call("Put", key=b"a")
         theirs, ours = (Gateway(url).request("/metrics")[1].decode()

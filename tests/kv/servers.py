@@ -209,6 +209,26 @@ class Group:
         assert False, rows
 
 
+class Clock:
+    """The date of the servers that it starts, which moves only when the test says so."""
+
+    def __init__(self, group):
+        self.file, self.now = pathlib.Path(group.dir.name, "date"), int(time.time())
+        # The servers of the mutants have ASan, which must let this time() come before its own.
+        self.prefix = [*preload(group.dir.name, "date.c"), f"DATE={self.file}",
+                       "ASAN_OPTIONS=verify_asan_link_order=0"]
+        self.file.touch()
+        self.advance(0)
+
+    def advance(self, seconds):
+        self.now += seconds
+        os.utime(self.file, (self.now, self.now))
+
+    def start(self, server, *options):
+        server.launch(*options, prefix=self.prefix)
+        wait_for(server.is_ready)
+
+
 def ask(server, method, **fields):
     """Repeat a request until the group works again."""
     def attempt():

@@ -133,7 +133,7 @@ static const char *listen_all(void)
 	for (u = options.listen; u < end; u++)
 		guarded[u - options.listen] =
 			check_listener(u, u == end - 1 && !options.server.url);
-	if (options.to.files.cert && !tls_load(&options.to.files))
+	if (options.to.files.cert && !tls_serve(&options.to.files))
 		exit(EXIT_FAILED);
 	for (u = options.listen; u < end; u++) {
 		address = url_resolve(u, AI_NUMERICHOST);

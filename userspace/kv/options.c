@@ -31,7 +31,7 @@ static const char usage[] =
 	"  --advertise URL              for MemberList; default: the last --listen\n"
 	"  --name NAME                  for MemberList; default: the host's name\n"
 	"  --data DIR                   default /var/lib/paxos-kv/GROUP\n"
-	"  --cert FILE --key FILE       for https; SIGHUP reads them again\n"
+	"  --cert FILE --key FILE       for https; renewed files are taken at once\n"
 	"  --ca FILE                    clients of https need a certificate of this authority\n"
 	"  --insecure                   let in other hosts without https, or while logins are off\n"
 	"  --max-connections N          default 1024\n"

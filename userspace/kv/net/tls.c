@@ -5,7 +5,9 @@
 #include <gnutls/x509.h>
 #include <arpa/inet.h>
 #include <iconv.h>
+#include <sodium.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <time.h>
 
 #include "tls.h"
@@ -24,6 +26,7 @@ struct credentials {
 	unsigned int n_namesakes;
 	time_t begins, ends;
 	bool has_authority;
+	struct buffer authority;	/* in PEM, for the credentials of a renewal */
 	unsigned int users;
 };
 
@@ -42,6 +45,8 @@ struct tls {
 
 static struct credentials *latest;
 static struct credentials *upcoming;	/* replace these once they are valid */
+static const struct tls_files *served;	/* NULL = this is no server with TLS */
+static uint8_t tried[crypto_generichash_BYTES];	/* the hash of its certificate and key */
 
 static void credentials_put(struct credentials *c)
 {
@@ -51,6 +56,7 @@ static void credentials_put(struct credentials *c)
 	while (c->n_namesakes--)
 		gnutls_certificate_free_credentials(c->namesakes[c->n_namesakes]);
 	free(c->namesakes);
+	buffer_free(&c->authority);
 	free(c);
 }
 
@@ -111,7 +117,8 @@ static bool read_identity(struct credentials *c, const struct tls_files *files)
 	if (c->begins > time(NULL))
 		say("the certificate %s is valid only in %.0f s", files->cert,
 		    difftime(c->begins, time(NULL)));
-	if (c->ends >= time(NULL))
+	/* Go and OpenSSL refuse a certificate in its last second already. */
+	if (c->ends > time(NULL))
 		return true;
 	say("the certificate %s has expired", files->cert);
 	/* At the start there is no better one, and other listeners may not need it. */
@@ -161,22 +168,36 @@ static int find_namesakes(struct credentials *c, const gnutls_datum_t *pem)
 	return (int)length;
 }
 
-static bool read_authority(struct credentials *c, const char *path)
+static bool trust_authority(struct credentials *c, const char *path, struct bytes text)
 {
-	gnutls_datum_t pem;
+	const gnutls_datum_t pem = { (unsigned char *)text.data, (unsigned int)text.length };
 	int rc;
 
-	if (!read_file("authority", path, &pem))
-		return false;
+	buffer_set(&c->authority, text);
 	c->has_authority = true;
 	rc = gnutls_certificate_set_x509_trust_mem(c->gnutls, &pem, GNUTLS_X509_FMT_PEM);
 	if (rc > 0)
 		rc = find_namesakes(c, &pem);
-	gnutls_free(pem.data);
 	if (rc <= 0)
 		say("cannot use the authority %s: %s", path,
 		    rc ? gnutls_strerror(rc) : "it has no certificate in PEM");
 	return rc > 0;
+}
+
+/* Takes the authority of @earlier, unless that is NULL. */
+static bool read_authority(struct credentials *c, const char *path,
+			   const struct credentials *earlier)
+{
+	gnutls_datum_t pem;
+	bool trusted;
+
+	if (earlier)
+		return trust_authority(c, path, buffer_bytes(&earlier->authority));
+	if (!read_file("authority", path, &pem))
+		return false;
+	trusted = trust_authority(c, path, (struct bytes){ pem.data, pem.size });
+	gnutls_free(pem.data);
+	return trusted;
 }
 
 static void take_upcoming(void)
@@ -186,7 +207,7 @@ static void take_upcoming(void)
 	upcoming = NULL;
 }
 
-bool tls_load(const struct tls_files *files)
+static bool load(const struct tls_files *files, const struct credentials *earlier)
 {
 	struct credentials *c = allocate(sizeof(*c));
 
@@ -194,7 +215,7 @@ bool tls_load(const struct tls_files *files)
 	if (gnutls_certificate_allocate_credentials(&c->gnutls))
 		die(EXIT_FAILED, "no memory for certificates");
 	if ((files->cert && !read_identity(c, files)) ||
-	    (files->ca && !read_authority(c, files->ca))) {
+	    (files->ca && !read_authority(c, files->ca, earlier))) {
 		credentials_put(c);
 		return false;
 	}
@@ -202,6 +223,75 @@ bool tls_load(const struct tls_files *files)
 	upcoming = c;
 	if (!latest || c->begins <= time(NULL))
 		take_upcoming();
+	return true;
+}
+
+bool tls_load(const struct tls_files *files)
+{
+	return load(files, NULL);
+}
+
+/* A pipe gives its bytes only once, and may block. */
+static bool is_special(const char *path)
+{
+	struct stat file;
+
+	return !stat(path, &file) && !S_ISREG(file.st_mode);
+}
+
+static void hash_file(crypto_generichash_state *state, const char *path)
+{
+	gnutls_datum_t pem;
+
+	if (gnutls_load_file(path, &pem))
+		return;
+	crypto_generichash_update(state, pem.data, pem.size);
+	explicit_bzero(pem.data, pem.size);
+	gnutls_free(pem.data);
+}
+
+/* Since the last call. The times of a file are too coarse to tell two writes apart. */
+static bool identity_has_changed(void)
+{
+	crypto_generichash_state state;
+	uint8_t before[sizeof(tried)];
+
+	if (is_special(served->cert) || is_special(served->key))
+		return false;
+	memcpy(before, tried, sizeof(tried));
+	crypto_generichash_init(&state, NULL, 0, sizeof(tried));
+	hash_file(&state, served->cert);
+	hash_file(&state, served->key);
+	crypto_generichash_final(&state, tried, sizeof(tried));
+	return memcmp(before, tried, sizeof(tried));
+}
+
+bool tls_serve(const struct tls_files *files)
+{
+	served = files;
+	identity_has_changed();
+	return tls_load(files);
+}
+
+void tls_renew(void)
+{
+	if (upcoming && upcoming->begins <= time(NULL))
+		take_upcoming();
+	if (!served || !identity_has_changed())
+		return;
+	if (load(served, upcoming ? : latest))
+		say("new connections get the renewed certificate %s%s", served->cert,
+		    upcoming ? ", once it is valid" : "");
+	else
+		say("the old certificate stays in use until its files change again");
+}
+
+bool tls_served_dates(time_t *begins, time_t *ends)
+{
+	if (!served)
+		return false;
+	*begins = latest->begins;
+	*ends = latest->ends;
 	return true;
 }
 
@@ -294,8 +384,7 @@ struct tls *tls_accept(int fd, struct buffer *out)
 {
 	struct tls *t;
 
-	if (upcoming && upcoming->begins <= time(NULL))
-		take_upcoming();
+	tls_renew();
 	t = tls_open(fd, out, GNUTLS_SERVER);
 	if (latest->has_authority) {
 		gnutls_certificate_server_set_request(t->session, GNUTLS_CERT_REQUIRE);

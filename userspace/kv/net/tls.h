@@ -16,6 +16,12 @@ struct tls;
 
 /* Later sessions use these files. Returns false, with a message, and changes nothing then. */
 bool tls_load(const struct tls_files *files);
+/* The first load of a server. @files must last. */
+bool tls_serve(const struct tls_files *files);
+/* Takes the server's certificate and key if they have changed and are good, but no authority. */
+void tls_renew(void);
+/* Of the certificate that new connections get. Returns false if there is none. */
+bool tls_served_dates(time_t *begins, time_t *ends);
 
 /* The session reads from @fd, and appends all that it sends to @out, so sending never waits. */
 struct tls *tls_accept(int fd, struct buffer *out);

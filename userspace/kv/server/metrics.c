@@ -177,6 +177,15 @@ static void add_store(struct buffer *b, const struct store *s)
 	gauge(b, "paxos_kv_alarms", (int64_t)s->n_alarms, "Active alarms.");
 }
 
+static void add_certificate(struct buffer *b)
+{
+	time_t begins, ends;
+
+	if (tls_served_dates(&begins, &ends))
+		gauge(b, "paxos_kv_certificate_expiry_seconds", ends,
+		      "The end of the served certificate, in seconds since 1970.");
+}
+
 static void add_memory(struct buffer *b)
 {
 	FILE *file = fopen("/proc/self/statm", "re");
@@ -221,6 +230,7 @@ void metrics_serve(struct call *call)
 	add_calls(&b);
 	if (server.serving)
 		add_store(&b, server.store);
+	add_certificate(&b);
 	add_memory(&b);
 	add_descriptors(&b);
 	clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &cpu);

@@ -6,10 +6,11 @@
 
 #define WAIT	"wait, and mend any other fault; the server's log has the details"
 #define FREE	"free space on that file system"
+#define RENEW	RENEW_CERTIFICATE "; if the server does not take them, its log says why"
 
 enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, CORRUPT, FULL, SHORT_OF_ROOM,
-	DELETED, REPLACED, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD,
+	DELETED, REPLACED, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, PAST_EXPIRY, NEAR_EXPIRY,
 };
 
 static const struct {
@@ -30,6 +31,8 @@ static const struct {
 	[NO_ROOM_TO_LOAD] = { PAXOSNL_HEALTH_FAULT, "cannot rebuild its store without ", FREE },
 	[NO_ROOM_TO_REBUILD] = { PAXOSNL_HEALTH_WARNING, "could not rebuild its store without ",
 		FREE },
+	[PAST_EXPIRY] = { PAXOSNL_HEALTH_ALARM, "has ", RENEW },
+	[NEAR_EXPIRY] = { PAXOSNL_HEALTH_WARNING, "has ", RENEW },
 	[CORRUPT] = { PAXOSNL_HEALTH_FAULT, "has the alarm CORRUPT",
 		"compare the servers with \"etcdctl endpoint hashkv --cluster\"; if one differs from a majority that agrees, stop that server, move its store.mdb and its node's file \"snapshot\" away, and start it; then run \"etcdctl alarm disarm\""
 	},
@@ -65,9 +68,13 @@ static enum state state_of(const char *trouble)
 		return CORRUPT;
 	if (has_alarm(KV__ALARM__TYPE__NOSPACE))
 		return FULL;
+	if (certificate_validity() == CERTIFICATE_EXPIRED)
+		return PAST_EXPIRY;
 	if (room_shortage())
 		return SHORT_OF_ROOM;
-	return !files_are_packing() && load_coming_shortage() ? NO_ROOM_TO_REBUILD : WORKS;
+	if (!files_are_packing() && load_coming_shortage())
+		return NO_ROOM_TO_REBUILD;
+	return certificate_validity() == CERTIFICATE_EXPIRING ? NEAR_EXPIRY : WORKS;
 }
 
 static const char *detail_of(enum state state, const char *trouble)
@@ -84,6 +91,9 @@ static const char *detail_of(enum state state, const char *trouble)
 		return load_shortage();
 	case NO_ROOM_TO_REBUILD:
 		return load_coming_shortage();
+	case PAST_EXPIRY:
+	case NEAR_EXPIRY:
+		return certificate_notice();
 	default:
 		return NULL;
 	}
@@ -94,12 +104,15 @@ void report_health(const char *trouble, bool only_news)
 	static enum state reported;
 	const enum state state = state_of(trouble);
 	char text[PAXOSNL_REPORT_MAX + 1];
+	const char *also;
 
 	if (only_news && state == reported)
 		return;
 	reported = state;
-	snprintf(text, sizeof(text), "paxos-kv %s%s", reports[state].text,
-		 detail_of(state, trouble) ? : "");
+	/* A handle has one report, and another lasting one must not hide the date. */
+	also = state == PAST_EXPIRY || state == NEAR_EXPIRY ? NULL : certificate_notice();
+	snprintf(text, sizeof(text), "paxos-kv %s%s%s%s", reports[state].text,
+		 detail_of(state, trouble) ? : "", also ? "; it also has " : "", also ? : "");
 	if (paxosnl_log_report(server.log, reports[state].level, text, reports[state].remedy))
 		group_complain(paxosnl_log_error(server.log));
 }

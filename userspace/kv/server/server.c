@@ -53,6 +53,7 @@ static void tick(void)
 	if (next_tick)
 		expiry_note_pause(server.now - next_tick);
 	next_tick = server.now + TICK;
+	certificate_tick();
 	group_tick();
 	commands_tick();
 	time_out_waiting_calls();

@@ -368,6 +368,16 @@ void watches_end(void);
 void watches_tick(void);
 void watches_count(size_t *all, size_t *behind);
 
+/* certificate.c */
+#define RENEW_CERTIFICATE	"renew the files of --cert and --key"
+
+/* At the last tick. A server without TLS counts as good. */
+enum validity { CERTIFICATE_GOOD, CERTIFICATE_EXPIRING, CERTIFICATE_EXPIRED };
+enum validity certificate_validity(void);
+/* Names the certificate and its end, or returns NULL if it is good. */
+const char *certificate_notice(void);
+void certificate_tick(void);
+
 /* expiry.c */
 void expiry_renewed(struct lease *l);
 void expiry_revoked(struct lease *l);
