@@ -374,6 +374,8 @@ class Comparison:
             return [types(value) for value in item[:1]] if isinstance(item, list) else type(item)
 
         way, answers = self.ask(method, fields, way)
+        for answer in answers:
+            answer.pop("dbSizeQuota", None)     # etcd has it from 3.6
         self.same(f"{way} {method}", {}, *map(types, answers))
 
     def chosen_lease(self):

@@ -624,6 +624,11 @@ class Outside:
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         return Gateway(self.url, context, token=token)
 
+    def scrape(self, name_and_password: str) -> int:
+        status, body = self.json(basic(name_and_password)).request("/metrics")
+        assert (b"paxos_kv_serving" in body) == (status == 200)
+        return status
+
     def serves(self, text, token=None):
         """Return the methods and pages that are not refused with this text."""
         rpc, json, served = self.rpc(token), self.json(token), set()
@@ -668,6 +673,76 @@ def u9_stranger_gets_only_probes_and_the_way_to_a_login():
         assert app.request("/metrics")[0] == 200
         outside.rpc(root.token).call("AuthDisable")
         assert outside.serves(GUARDED[1], root.token) == probes
+
+
+def basic(text: str) -> str:
+    return "Basic " + base64.b64encode(text.encode()).decode()
+
+
+def u9_metrics_take_a_password() -> None:
+    with Group(1, start=False) as group:
+        outside = Outside(group[1])
+        assert outside.scrape("app:secret") == 403
+        root = enable(group[1])
+        name, password = "n" * 255, "p:" * 36
+        root.call("UserAdd", name=name, password=password)
+        root.call("UserAdd", name="none", options={"no_password": True})
+        assert outside.scrape("app:secret") == outside.scrape(f"{name}:{password}") == 200
+        wrong = ["app:open-sesame", "app:", "app", ":", "who:secret", "none:", "app:secret\0x",
+                 "a" * 1000]
+        assert {outside.scrape(text) for text in wrong} == {401}
+        assert group[1].refusals()["password"] == len(wrong) and "sesame" not in group[1].said()
+        refuses(*BAD_TOKEN, outside.json(basic("app:secret")).call, "Range", **APP)
+        root.call("UserChangePassword", name="app", password="new")
+        assert [outside.scrape(text) for text in ("app:secret", "app:new")] == [401, 200]
+        connection = outside.json().connection
+        connection.request("GET", "/metrics")
+        assert connection.getresponse().headers["WWW-Authenticate"].startswith("Basic ")
+
+
+def u2_only_a_wrong_password_for_metrics_waits_for_the_group() -> None:
+    with Group() as group:
+        group[3].stop()
+        outside = Outside(group[3])
+        root = enable(group[1])
+        assert outside.scrape("app:secret") == 200
+        assert behind(group, lambda: ask(root, "UserChangePassword", name="app", password="new"),
+                      lambda _: outside.scrape("app:new")) == [200]
+        group.cut(3)
+        assert outside.scrape("app:new") == 200
+
+
+def u7_passwords_for_metrics_share_the_limit_of_logins() -> None:
+    with Group(1, start=False) as group, contextlib.ExitStack() as stack:
+        outside = Outside(group[1])
+        add_user(enable(group[1]), "slow", hashedPassword=SLOW)
+        client = outside.json(basic("slow:secret"))
+        crowd = [stack.enter_context(contextlib.closing(client.connect())) for _ in range(300)]
+        for connection in crowd:
+            connection.connect()
+        for connection in crowd:
+            connection.request("GET", "/metrics", headers=client.headers())
+        wait_for(lambda: "logins" in group[1].refusals())
+        assert outside.json().request("/readyz")[0] == 200
+
+
+def u6_token_comes_in_each_header_of_etcd() -> None:
+    def status(*headers: tuple[str, str]) -> int:
+        with contextlib.closing(Gateway(group[1].url).connection) as connection:
+            connection.request("POST", "/v3/auth/user/list", b"{}", dict(headers))
+            return connection.getresponse().status
+
+    with Group(1) as group:
+        good = enable(group[1]).token
+        for name in "Token", "Authorization", "Grpc-Metadata-Token", "Grpc-Metadata-Authorization":
+            for scheme in "", "Bearer ", "bearer  ":
+                assert status((name, scheme + good)) == 200
+                assert status((name, scheme + "x" + good)) == 401
+            assert status((name, "Bearer")) == status((name, "Bearer" + good)) == 401
+        for pair in ((("Token", good), ("Grpc-Metadata-Authorization", "bad")),
+                     (("Grpc-Metadata-Authorization", good), ("Authorization", basic("a:b")))):
+            assert status(*pair) == status(*reversed(pair)) == 200
+        assert Rpc(group[1].url, token="Bearer " + good).call("UserList")["users"]
 
 
 def u9_streams_end_when_logins_are_switched_off():

@@ -13,8 +13,10 @@ import signal
 import subprocess
 import threading
 
+from google.protobuf import empty_pb2
+
 import ktap
-from gateway import Gateway, Refused
+from gateway import PATIENCE, Gateway, Refused
 from ktap import wait_for
 from rpc import Rpc
 from servers import Etcd, Group, ask, etcdctl_line, output, refuses
@@ -130,6 +132,7 @@ def hash_outcomes(client):
         except Refused as error:
             return told.append(error.args)
         hashes.append(answer["hash"])
+        answer.pop("hash_revision", None)   # etcd has it from 3.6
         told.append(answer | {"hash": hashes.index(answer["hash"]),
                               "header": answer["header"]["revision"]})
 
@@ -157,6 +160,23 @@ def hashes_answer_as_in_etcd():
             for url in (etcd.url, group[1].url):
                 answer = json.loads(Gateway(url).request("/v3/maintenance/hash", b"{}")[1])
                 assert isinstance(answer["hash"], int)
+
+
+def status_and_hash_have_the_fields_of_3_6() -> None:
+    def number(method: str, field: int) -> int:
+        call = server.rpc.channel.unary_unary("/etcdserverpb.Maintenance/" + method)
+        answer = empty_pb2.Empty.FromString(call(b"", PATIENCE))
+        return {each.field_number: each.data for each in answer.UnknownFields()}[field]
+
+    with Group(1) as group:
+        server, client = group[1], Gateway(group[1].url)
+        server.tool("--set", "quota=5M")
+        for key in b"a", b"b":
+            server.call("Put", key=key)
+        assert client.call("Status")["dbSizeQuota"] == number("Status", 12) == 5 << 20
+        assert client.call("HashKV")["hash_revision"] == number("HashKV", 4) == 3
+        assert client.call("HashKV", revision=2)["hash_revision"] == 2
+        assert "hash_revision" not in client.call("Hash")
 
 
 def hashes(server):
@@ -351,7 +371,8 @@ def stored_snapshot_loads():
         assert group[1].etcdctl("--user=bob:word", "get", "app/a") == "app/a\n2\n"
 
 
-ktap.run([hashes_answer_as_in_etcd, hashes_are_equal_on_all_servers, hashes_differ_if_a_store_does,
+ktap.run([status_and_hash_have_the_fields_of_3_6,
+          hashes_answer_as_in_etcd, hashes_are_equal_on_all_servers, hashes_differ_if_a_store_does,
           snapshot_under_load_is_of_one_revision, slow_snapshot_outlasts_deletion_and_compaction,
           snapshot_needs_no_quorum, snapshot_restores_users_and_no_token,
           u5_snapshot_ends_when_logins_begin, damaged_snapshot_is_refused_before_the_import,

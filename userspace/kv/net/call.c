@@ -404,7 +404,7 @@ void call_end(struct call *c, enum code outcome, const char *format, ...)
 	wake(c);
 }
 
-void call_fail(struct call *c, enum error error)
+void call_note_refusal(struct call *c, enum error error)
 {
 	static const struct {
 		enum error error;
@@ -422,6 +422,11 @@ void call_fail(struct call *c, enum error error)
 	for (i = 0; !c->ended && i < ARRAY_SIZE(refusals); i++)
 		if (refusals[i].error == error)
 			refusal_note(refusals[i].kind, c->conn, NULL);
+}
+
+void call_fail(struct call *c, enum error error)
+{
+	call_note_refusal(c, error);
 	call_end(c, error_code(error), "%s", error_text(error));
 }
 

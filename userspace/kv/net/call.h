@@ -14,6 +14,8 @@
 #define CALL_CHUNK_MAX	(8 * MIB)	/* a longer message may get several chunks of HTTP/1.1 */
 #define CALL_STREAMS_MAX 1024	/* of Watch and LeaseKeepAlive on one connection */
 #define FRAME_HEAD	5		/* gRPC: a flag for compression, and the length */
+#define TOKEN_LONGEST	512		/* more than any valid one */
+#define CHALLENGE	"Basic realm=\"paxos-kv\""
 
 enum encoding { AS_PAGE, AS_GRPC, AS_JSON };
 enum verb { VERB_OTHER, VERB_GET, VERB_HEAD, VERB_POST };
@@ -29,9 +31,11 @@ struct token_life {
 	uint64_t idle;		/* seconds that it lasts after a use, 0 = uses do not count */
 };
 
-/* The client's token and name. The server fills all but the first. */
+/* The client's token and name. The server fills all but the first two. */
 struct identity {
 	char *token;		/* NULL = it has none */
+	bool is_basic;		/* @token is "Basic", and NAME:PASSWORD in base64 */
+	uint64_t tried;		/* the user's stamp when that password was last hashed */
 	char *name;		/* from a valid token, or else from the certificate */
 	char *escaped;		/* the certificate's name in release 0.4, NULL = the same */
 	uint64_t stamp;		/* of the token, 0 = it has not been found valid */
@@ -142,6 +146,8 @@ size_t call_room(struct call *c);
 void call_keep(struct call *c, size_t bytes);
 __printf(3, 4) void call_end(struct call *c, enum code outcome, const char *format, ...);
 void call_fail(struct call *c, enum error error);
+/* Counts @error as call_fail() does, but does not end the call. */
+void call_note_refusal(struct call *c, enum error error);
 void call_page(struct call *c, unsigned int status, const char *type, struct bytes body);
 /* A held call stays in memory after its client has gone. */
 void call_hold(struct call *c);
@@ -164,6 +170,12 @@ static inline bool call_collects(const struct call *c)
 {
 	return c->owed && c->is_stream && !c->stream && c->out.length < CALL_CHUNK_MAX &&
 	       !c->splits;
+}
+
+/* Some clients send their password only after a CHALLENGE. */
+static inline bool call_challenges(const struct call *c)
+{
+	return c->status == 401 && c->encoding == AS_PAGE;
 }
 
 #endif /* KV_CALL_H */

@@ -206,6 +206,8 @@ static void send_head(struct exchange *x, struct buffer *out)
 		x->keeps_alive = false;
 	buffer_print(out, "HTTP/1.1 %u %s\r\nContent-Type: %s\r\n", call->status,
 		     status_text(call->status), call->content_type);
+	if (call_challenges(call))
+		buffer_add_text(out, "WWW-Authenticate: " CHALLENGE "\r\n");
 	if (x->chunked)
 		buffer_add_text(out, "Transfer-Encoding: chunked\r\n");
 	else if (has_length)

@@ -106,6 +106,8 @@ static int send_head(nghttp2_session *h2, struct call *call)
 	lines[1] = line("content-type", call->content_type, true);
 	if (bare && call->encoding == AS_GRPC)
 		count += outcome_lines(call, lines + count, &texts);
+	else if (call_challenges(call))
+		lines[count++] = line("www-authenticate", CHALLENGE, true);
 	take_turns(h2, call);
 	rc = nghttp2_submit_response(h2, call->stream, lines, count, bare ? NULL : &body);
 	buffer_free(&texts);

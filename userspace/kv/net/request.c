@@ -8,7 +8,6 @@
 
 #define JSON_MAX	(4 * MIB)	/* bytes of one request */
 #define PATH_LONGEST	1024
-#define TOKEN_LONGEST	512	/* more than any valid one */
 
 /* At most eight digits, and a letter for the unit. */
 static uint64_t deadline_of(struct bytes value)
@@ -57,11 +56,28 @@ static struct bytes path_of(struct bytes target)
 	return (struct bytes){ path, (size_t)(end - path) };
 }
 
-/* As in etcd, "token" counts before "authorization". */
+/* Of @scheme and the spaces after it, or 0 if @value does not begin with them. */
+static size_t scheme_length(struct bytes value, const char *scheme)
+{
+	size_t n = strlen(scheme);
+
+	if (value.length <= n || value.data[n] != ' ' ||
+	    strncasecmp((const char *)value.data, scheme, n))
+		return 0;
+	while (n < value.length && value.data[n] == ' ')
+		n++;
+	return n;
+}
+
+/* As in etcd, "token" counts before "authorization". A password may be for a proxy, and is last. */
 static void take_token(struct call *c, struct bytes value, bool replaces)
 {
-	if (!value.length || (c->identity.token && !replaces))
+	const size_t bearer = scheme_length(value, "Bearer");
+
+	if (!value.length || (c->identity.token && !c->identity.is_basic && !replaces))
 		return;
+	c->identity.is_basic = scheme_length(value, "Basic");
+	value = (struct bytes){ value.data + bearer, value.length - bearer };
 	free(c->identity.token);
 	c->identity.token = text_of("%.*s", (int)MIN(value.length, TOKEN_LONGEST), value.data);
 }
@@ -90,7 +106,8 @@ void call_header(struct call *c, struct bytes name, struct bytes value)
 			c->client_version = (uint8_t)(1 + value.data[2] - '0');
 	} else if (bytes_are(name, "token") || bytes_are(name, "grpc-metadata-token")) {
 		take_token(c, value, true);
-	} else if (bytes_are(name, "authorization")) {
+	} else if (bytes_are(name, "authorization") ||
+		   bytes_are(name, "grpc-metadata-authorization")) {
 		take_token(c, value, false);
 	} else if (bytes_are(name, "grpc-encoding")) {
 		c->is_gzip = bytes_are(value, "gzip");

@@ -101,3 +101,20 @@ void page_text(struct call *call, unsigned int status, const char *text)
 {
 	call_page(call, status, PLAIN_TEXT, text_bytes(text));
 }
+
+void page_refuse(struct call *call, enum error error)
+{
+	struct buffer text = { NULL };
+
+	call_note_refusal(call, error);
+	buffer_print(&text, "%s\n", error_text(error));
+	call_page(call, error == ERR_TIMEOUT ? 503 : error == ERR_GUARDED ? 403 : 401, PLAIN_TEXT,
+		  buffer_bytes(&text));
+	buffer_free(&text);
+}
+
+void page_timed_out(struct call *call, const void *request)
+{
+	(void)request;
+	page_refuse(call, ERR_TIMEOUT);
+}

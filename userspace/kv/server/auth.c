@@ -71,31 +71,36 @@ void auth_status_serve(struct call *call, const void *request)
 	send_message(call, &status);
 }
 
-/* Returns NULL, and ends the call, if no password fits. */
-static const Kv__Account *user_with_password(struct call *call, const char *name)
+/* U6: the hash has the salt, so it fits no password that was set meanwhile. */
+static bool hash_fits(const Kv__Account *user, const char *hash)
+{
+	return strlen(user->hash) == strlen(hash) && !sodium_memcmp(user->hash, hash, strlen(hash));
+}
+
+const Kv__Account *login_user(const char *name, const char *hash, enum error *error)
 {
 	const struct account *user = account_find(&server.store->logins.users, name);
 
 	/* After this text, a client that has a user name goes on without a token. */
 	if (!server.store->logins.enabled)
-		call_fail(call, ERR_LOGINS_OFF);
+		*error = ERR_LOGINS_OFF;
 	else if (!user || !*user->record->hash)
-		call_fail(call, user && user->record->no_password ? ERR_NO_PASSWORD : ERR_LOGIN);
+		*error = user && user->record->no_password ? ERR_NO_PASSWORD : ERR_LOGIN;
+	else if (hash && !hash_fits(user->record, hash))
+		*error = ERR_LOGIN;
 	else
 		return user->record;
 	return NULL;
 }
 
-/* U6: the hash has the salt, so it fits no password that was set meanwhile. */
 static void authenticate_hashed(struct call *call, const void *request, const char *hash)
 {
-	const Kv__Account *user = user_with_password(call, ((const Kv__Login *)request)->name);
+	enum error error;
+	const Kv__Account *user = login_user(((const Kv__Login *)request)->name, hash, &error);
 	Kv__LoginResponse response = KV__LOGIN_RESPONSE__INIT;
 
 	if (!user)
-		return;
-	if (strlen(user->hash) != strlen(hash) || sodium_memcmp(user->hash, hash, strlen(hash)))
-		return call_fail(call, ERR_LOGIN);
+		return call_fail(call, error);
 	response.token = token_make(user);
 	send_message(call, &response);
 	free(response.token);
@@ -104,10 +109,12 @@ static void authenticate_hashed(struct call *call, const void *request, const ch
 void authenticate_serve(struct call *call, const void *request)
 {
 	const Kv__Login *r = request;
-	const Kv__Account *user = user_with_password(call, r->name);
+	enum error error;
+	const Kv__Account *user = login_user(r->name, NULL, &error);
 
-	if (user)
-		hashing_add(call, r, r->password, user->hash, authenticate_hashed);
+	if (!user)
+		return call_fail(call, error);
+	hashing_add(call, r, r->password, user->hash, authenticate_hashed);
 }
 
 /* Without a password, the client may send a hash in base64. */

@@ -97,11 +97,14 @@ void hash_kv_serve(struct call *call, const void *request)
 {
 	const Kv__State *state = &server.store->state;
 	const int64_t asked = ((const Kv__HashKV *)request)->revision;
+	const int64_t revision = asked > 0 ? asked : state->revision;
+	struct digest *d;
 
 	if (asked > state->revision)
 		return call_fail(call, ERR_FUTURE);
-	wire_int(&digest_begin(call, asked > 0 ? asked : state->revision)->answer,
-		 F_HASH_COMPACTED, state->compacted);
+	d = digest_begin(call, revision);
+	wire_int(&d->answer, F_HASH_COMPACTED, state->compacted);
+	wire_int(&d->answer, F_HASH_REVISION, revision);
 }
 
 /* All that a backup has, and the history. */

@@ -151,32 +151,17 @@ static void serve_version(struct call *call)
 	send_page(call, 200, JSON, &b);
 }
 
-static void send_refusal(struct call *call, unsigned int status, enum error error)
-{
-	struct buffer b = { NULL };
-
-	refusal_note(error == ERR_TIMEOUT ? REFUSED_TIMEOUT : REFUSED_RIGHT, call->conn, NULL);
-	buffer_print(&b, "%s\n", error_text(error));
-	send_page(call, status, PLAIN_TEXT, &b);
-}
-
 static void guard_decided(struct call *call, const void *request)
 {
 	const enum error error = call_check_guard(call);
 
 	(void)request;
 	if (error)
-		send_refusal(call, error == ERR_GUARDED ? 403 : 401, error);
+		page_refuse(call, error);
 	else if (path_is(call, "/version", NULL))
 		serve_version(call);
 	else
 		metrics_serve(call);
-}
-
-static void guard_timed_out(struct call *call, const void *request)
-{
-	(void)request;
-	send_refusal(call, 503, ERR_TIMEOUT);
 }
 
 /* U9: these two pages are no probes. */
@@ -185,8 +170,10 @@ static void serve_guarded(struct call *call)
 	struct arena none = { NULL };
 
 	caller_begin(call, path_is(call, "/version", NULL) ? GUARD_LOGINS_ON : GUARD_LOGIN);
-	if (call_guard_is_in_doubt(call))
-		read_add(call, &none, NULL, true, guard_decided, guard_timed_out);
+	if (call->identity.guard == GUARD_LOGIN && call->identity.is_basic)
+		scrape_serve(call);
+	else if (call_guard_is_in_doubt(call))
+		read_add(call, &none, NULL, true, guard_decided, page_timed_out);
 	else
 		guard_decided(call, NULL);
 }

@@ -130,6 +130,7 @@ void status_serve(struct call *call, const void *request)
 	/* Clients compare the size with the quota, and take 0 for a fault. */
 	status.dbsize = store_used(s) + RECORD_COST;
 	status.dbsizeinuse = status.dbsize;
+	status.dbsizequota = s->state.quota;
 	status.leader = group_has_leader() ? server.info.leader : 0;
 	status.raftindex = paxosnl_log_instance(server.log);
 	status.raftappliedindex = status.raftindex;

@@ -201,6 +201,9 @@ uint64_t reads_silence(void);
 void reads_abandon(void);
 void reads_close(void);
 
+/* scrape.c */
+void scrape_serve(struct call *call);
+
 /* metrics.c */
 void metrics_serve(struct call *call);
 
@@ -226,6 +229,9 @@ void header_add(struct buffer *out, int64_t revision);
 struct answer *answer_begin(void);
 void answer_send(struct call *call, enum error error);
 void page_text(struct call *call, unsigned int status, const char *text);
+void page_refuse(struct call *call, enum error error);
+/* For read_add(). */
+void page_timed_out(struct call *call, const void *request);
 
 /* queries.c: the methods that only read */
 void txn_serve(struct call *call, const void *request);
@@ -237,6 +243,8 @@ void status_serve(struct call *call, const void *request);
 void show_serve(struct call *call, const void *request);
 
 /* auth.c */
+/* Returns the user if it can log in with @hash, or for NULL with any. Otherwise sets @error. */
+const Kv__Account *login_user(const char *name, const char *hash, enum error *error);
 void auth_enable_serve(struct call *call, const void *request);
 void auth_disable_serve(struct call *call, const void *request);
 void auth_status_serve(struct call *call, const void *request);
