@@ -13,9 +13,17 @@
 #include <unistd.h>
 
 #include "options.h"
+#include "util/pool.h"
 
 #define SPARE_FILES	(64 + STANDING_MAX)	/* descriptors beside those of the seats */
 #define SLICE		300000			/* ns; below the usual slice, above a turn */
+
+/* The sanitizer must see each block freed. */
+#ifdef __SANITIZE_ADDRESS__
+#define POOL_BYTES	0
+#else
+#define POOL_BYTES	(2 * MIB)
+#endif
 
 static struct options options;
 static bool stopping;
@@ -186,6 +194,7 @@ static void serve(void)
 	catch_signals();
 	limit_connections();
 	shorten_slice();
+	pool_allow(POOL_BYTES);
 	url = listen_all();
 	options.server.url = options.server.url ? : url;
 	check_advertised(options.server.url);

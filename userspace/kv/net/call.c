@@ -146,7 +146,7 @@ static void make_room(struct call *grown)
 
 struct call *call_open(struct conn *conn)
 {
-	struct call *c = allocate(sizeof(*c));
+	struct call *c = memset(pool_take(sizeof(*c)), 0, sizeof(*c));
 
 	c->conn = conn;
 	conn->calls++;
@@ -161,7 +161,7 @@ static void call_free(struct call *c)
 	free(c->identity.token);
 	free(c->identity.name);
 	free(c->identity.escaped);
-	free(c);
+	pool_give(c);
 }
 
 void call_close(struct call *c)
@@ -182,7 +182,7 @@ void call_close(struct call *c)
 	if (c->writer.inner)
 		json_abandon(&c->writer);
 	c->conn = NULL;
-	free(c->path);
+	pool_give(c->path);
 	free(c->message);
 	if (!c->holds)
 		call_free(c);
@@ -192,7 +192,7 @@ void call_begin(struct call *c)
 {
 	c->conn->deadline = 0;
 	if (!c->path)
-		c->path = allocate(1);
+		c->path = memset(pool_take(1), 0, 1);
 	call_server->begin(c);
 	c->conn->streams += c->is_stream;
 	if (c->ended)

@@ -9,6 +9,7 @@
 #include "conn.h"
 #include "json.h"
 #include "refusal.h"
+#include "util/pool.h"
 
 #define CALL_SHORT	(16 * KIB)	/* such a message never waits for longer ones */
 #define CALL_CHUNK_MAX	(8 * MIB)	/* a longer message may get several chunks of HTTP/1.1 */

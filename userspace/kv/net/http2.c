@@ -242,6 +242,32 @@ static int on_close(nghttp2_session *h2, int32_t stream, uint32_t error, void *s
 	return 0;
 }
 
+static void *memory_take(size_t size, void *data)
+{
+	(void)data;
+	return pool_take(size);
+}
+
+static void memory_give(void *memory, void *data)
+{
+	(void)data;
+	pool_give(memory);
+}
+
+static void *memory_take_zeroed(size_t count, size_t size, void *data)
+{
+	(void)data;
+	return __builtin_mul_overflow(count, size, &size) ? NULL : memset(pool_take(size), 0, size);
+}
+
+static void *memory_resize(void *memory, size_t size, void *data)
+{
+	(void)data;
+	return pool_resize(memory, size);
+}
+
+static nghttp2_mem pool = { NULL, memory_take, memory_give, memory_take_zeroed, memory_resize };
+
 static void http2_open(struct conn *c)
 {
 	static const nghttp2_settings_entry settings[] = {
@@ -279,7 +305,7 @@ static void http2_open(struct conn *c)
 		refusal_note(REFUSED_NOT_READY, c, NULL);
 	s->conn = c;
 	c->state = s;
-	if (nghttp2_session_server_new2(&s->h2, callbacks, s, options) ||
+	if (nghttp2_session_server_new3(&s->h2, callbacks, s, options, &pool) ||
 	    nghttp2_submit_settings(s->h2, 0, settings, ARRAY_SIZE(settings)) ||
 	    nghttp2_session_set_local_window_size(s->h2, 0, 0, CONN_WINDOW))
 		die(EXIT_FAILED, "no memory for HTTP/2");

@@ -89,7 +89,7 @@ void call_header(struct call *c, struct bytes name, struct bytes value)
 
 	if (bytes_are(name, ":path")) {
 		value = path_of(value);
-		c->path = reallocate(c->path, value.length + 1);
+		c->path = pool_resize(c->path, value.length + 1);
 		memcpy(c->path, value.data, value.length);
 		c->path[value.length] = '\0';
 	} else if (bytes_are(name, ":method")) {

@@ -84,7 +84,7 @@ static struct command *command_new(struct call *call, const Kv__Entry *entry)
 	signed_entry.caller = caller_for(call, &caller);
 	if (signed_entry.caller)
 		length += wire_size(kv__caller__get_packed_size(&caller));
-	c = reallocate(NULL, sizeof(*c) + VALUE_HEAD + length);
+	c = pool_take(sizeof(*c) + VALUE_HEAD + length);
 	*c = (struct command){ .call = call, .queue = q, .length = length };
 	c->arrived = call && call->ticket.since ? call->ticket.since : clock_now();
 	c->format = entry_format(entry);
@@ -172,7 +172,7 @@ static void command_free_if_done(struct command *c)
 	server.counts.failed_commands += !c->applied;
 	if (c->then)
 		c->then(NULL, ERR_TIMEOUT, c->data);
-	free(c);
+	pool_give(c);
 }
 
 /* Returns the place for the result, or NULL if no client waits for it. */

@@ -65,7 +65,7 @@ void read_add(struct call *call, struct arena *arena, const void *request, bool 
 		reads_want_barrier();
 		call->barrier = wanted;
 	}
-	r = reallocate(NULL, sizeof(*r));
+	r = pool_take(sizeof(*r));
 	*r = (struct read){
 		.call = call, .arena = *arena, .request = request, .serve = serve,
 		.expired = expired, .barrier = call->barrier,
@@ -91,7 +91,7 @@ static void read_end(struct read *r, read_cb cb)
 		call_fail(r->call, ERR_TIMEOUT);
 	call_release(r->call);
 	arena_free(&r->arena);
-	free(r);
+	pool_give(r);
 }
 
 static void barrier_done(const struct paxosnl_receipt *receipt, void *slot)

@@ -2,6 +2,7 @@
 /* The encoding of protocol buffers. */
 #include <stdlib.h>
 
+#include "pool.h"
 #include "wire.h"
 
 #define VARINT_MAX	10
@@ -172,7 +173,7 @@ void *arena_allocate(void *arena, size_t size)
 	if (size > a->left) {
 		a->left = MAX(size, MIN(MAX(a->size, ARENA_BLOCK), 64 * KIB));
 		a->size += a->left;
-		block = reallocate(NULL, sizeof(*block) + a->left);
+		block = pool_take(sizeof(*block) + a->left);
 		block->next = a->blocks;
 		a->blocks = block;
 	}
@@ -192,7 +193,7 @@ void arena_free(struct arena *a)
 
 	while ((block = a->blocks)) {
 		a->blocks = block->next;
-		free(block);
+		pool_give(block);
 	}
 	*a = (struct arena){ NULL };
 }

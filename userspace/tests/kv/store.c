@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <lmdb.h>
+#include <malloc.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -13,6 +14,7 @@
 #include "store/pack.h"
 #include "tap.h"
 #include "store/jump.h"
+#include "util/pool.h"
 
 #define PUT(key, value)	"{put:{key:'" key "',value:'" value "'}}"
 #define ALL		"key:'~',range_end:'~'"
@@ -1138,6 +1140,25 @@ static void e3_format_1_knows_no_account_in_an_import(void)
 	check(r->store->state.revision == 5 && !r->store->logins.roles.count);
 }
 
+static void e16_the_pool_reuses_blocks_within_its_allowance(void)
+{
+	const size_t before = mallinfo2().uordblks;
+	static char *blocks[4096];
+	size_t i;
+
+	pool_allow(64 * KIB);
+	blocks[0] = pool_take(97);
+	pool_give(blocks[0]);
+	check(pool_take(127) == blocks[0]);
+	blocks[0] = pool_resize(memset(blocks[0], 'a', 127), 5000);
+	check(blocks[0][126] == 'a');
+	for (i = 1; i < ARRAY_SIZE(blocks); i++)
+		blocks[i] = memset(pool_take(1000), 0, 1000);
+	for (i = 0; i < ARRAY_SIZE(blocks); i++)
+		pool_give(blocks[i]);
+	check(mallinfo2().uordblks < before + 128 * KIB);
+}
+
 static void e16_accounts_are_bounded(void)
 {
 	struct replica *r = begin_with_logins();
@@ -1206,6 +1227,7 @@ int main(void)
 	run(u6_a_restored_store_takes_no_earlier_token);
 	run(e3_format_1_knows_no_account_in_an_import);
 	run(e16_accounts_are_bounded);
+	run(e16_the_pool_reuses_blocks_within_its_allowance);
 	replicas_close();
 	return finish();
 }
