@@ -93,19 +93,6 @@ uint64_t random_id(void)
 	return id & INT64_MAX;
 }
 
-int bytes_compare(struct bytes a, struct bytes b)
-{
-	const size_t common = MIN(a.length, b.length);
-
-	return (common ? memcmp(a.data, b.data, common) : 0) ? :
-	       (a.length > b.length) - (a.length < b.length);
-}
-
-bool bytes_are(struct bytes b, const char *text)
-{
-	return b.length == strlen(text) && !bytes_compare(b, text_bytes(text));
-}
-
 static void buffer_rewind(struct buffer *b)
 {
 	if (!b->consumed)

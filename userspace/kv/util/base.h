@@ -48,9 +48,6 @@ uint64_t clock_now(void);
 int64_t clock_real(void);
 uint64_t random_id(void);
 
-int bytes_compare(struct bytes a, struct bytes b);
-bool bytes_are(struct bytes b, const char *text);
-
 void buffer_grow(struct buffer *b, size_t more);
 void buffer_add(struct buffer *b, const void *data, size_t length);
 void buffer_set(struct buffer *b, struct bytes content);
@@ -86,6 +83,19 @@ static inline struct bytes buffer_bytes(const struct buffer *b)
 static inline struct bytes text_bytes(const char *text)
 {
 	return (struct bytes){ (const uint8_t *)text, strlen(text) };
+}
+
+static inline int bytes_compare(struct bytes a, struct bytes b)
+{
+	const size_t common = MIN(a.length, b.length);
+
+	return (common ? memcmp(a.data, b.data, common) : 0) ? :
+	       (a.length > b.length) - (a.length < b.length);
+}
+
+static inline bool bytes_are(struct bytes b, const char *text)
+{
+	return b.length == strlen(text) && (!b.length || !memcmp(b.data, text, strlen(text)));
 }
 
 static inline int number_compare(int64_t a, int64_t b)

@@ -13,6 +13,11 @@
 #define MESSAGES_MAX	8192
 #define FIELDS_MAX	131072
 
+/* A plain message is within those limits, and a futile attempt wastes little of the arena. */
+#define PLAIN_BYTES	(4 * KIB)
+#define PLAIN_DEPTH	2
+#define PLAIN_HEAD	3	/* bytes of a tag and a length */
+
 enum { TYPE_VARINT = 0, TYPE_64 = 1, TYPE_BYTES = 2, TYPE_32 = 5 };
 
 struct arena_block {
@@ -246,16 +251,115 @@ static void drop_unknown(ProtobufCMessage *m)
 	}
 }
 
+static void *plain_message(struct arena *a, const ProtobufCMessageDescriptor *type, struct bytes b,
+			   unsigned int depth);
+
+/* protobuf-c has rules of its own for a bool or an enum of more than one byte. */
+static bool plain_number(void *member, ProtobufCType type, uint64_t number, size_t size)
+{
+	if (type == PROTOBUF_C_TYPE_INT64 || type == PROTOBUF_C_TYPE_UINT64)
+		*(uint64_t *)member = number;
+	else if (type == PROTOBUF_C_TYPE_BOOL && size == 1)
+		*(protobuf_c_boolean *)member = !!number;
+	else if (type == PROTOBUF_C_TYPE_ENUM && size == 1)
+		*(int *)member = (int)number;
+	else
+		return false;
+	return true;
+}
+
+static bool plain_content(struct arena *a, void *member, const ProtobufCFieldDescriptor *known,
+			  struct bytes b, unsigned int depth)
+{
+	uint8_t *copy;
+
+	switch (known->type) {
+	case PROTOBUF_C_TYPE_MESSAGE:
+		*(void **)member = plain_message(a, known->descriptor, b, depth + 1);
+		return *(void **)member;
+	case PROTOBUF_C_TYPE_BYTES:
+		copy = b.length ? memcpy(arena_allocate(a, b.length), b.data, b.length) : NULL;
+		*(ProtobufCBinaryData *)member = (ProtobufCBinaryData){ b.length, copy };
+		return true;
+	case PROTOBUF_C_TYPE_STRING:
+		copy = memcpy(arena_allocate(a, b.length + 1), b.data, b.length);
+		copy[b.length] = 0;
+		*(char **)member = (char *)copy;
+		return true;
+	default:
+		return false;
+	}
+}
+
+/* Marks the field as present. Returns false if it is repeated, or its union has another. */
+static bool plain_claim(ProtobufCMessage *m, const ProtobufCFieldDescriptor *known)
+{
+	uint32_t *chosen = (void *)((char *)m + known->quantifier_offset);
+
+	if (!(known->flags & PROTOBUF_C_FIELD_FLAG_ONEOF))
+		return known->label == PROTOBUF_C_LABEL_NONE;
+	if (*chosen)
+		return false;
+	*chosen = known->id;
+	return true;
+}
+
+/* Takes the field at the start of @rest, whose tag has one byte. */
+static bool plain_field(struct arena *a, ProtobufCMessage *m, const ProtobufCFieldDescriptor *known,
+			struct bytes *rest, unsigned int depth)
+{
+	void *member = (char *)m + known->offset;
+	const uint8_t *tag = rest->data;
+	struct bytes content;
+	uint64_t number;
+
+	*rest = (struct bytes){ tag + 1, rest->length - 1 };
+	if (!varint_get(rest, &number) || !plain_claim(m, known))
+		return false;
+	if ((*tag & 7) == TYPE_VARINT)
+		return plain_number(member, known->type, number, (size_t)(rest->data - tag - 1));
+	if ((*tag & 7) != TYPE_BYTES || rest->data - tag > PLAIN_HEAD || number > rest->length)
+		return false;
+	content = (struct bytes){ rest->data, (size_t)number };
+	*rest = (struct bytes){ rest->data + content.length, rest->length - content.length };
+	return plain_content(a, member, known, content, depth);
+}
+
+static void *plain_message(struct arena *a, const ProtobufCMessageDescriptor *type, struct bytes b,
+			   unsigned int depth)
+{
+	ProtobufCMessage *m;
+	uint32_t id, last;
+
+	if (depth > PLAIN_DEPTH)
+		return NULL;
+	m = arena_allocate(a, type->sizeof_message);
+	type->message_init(m);
+	for (last = 0; b.length; last = id) {
+		id = *b.data < 0x80 ? *b.data >> 3 : 0;
+		if (id <= last || id > type->n_fields || type->fields[id - 1].id != id)
+			return NULL;
+		if (!plain_field(a, m, &type->fields[id - 1], &b, depth))
+			return NULL;
+	}
+	return m;
+}
+
+void *wire_unpack_plain(struct arena *a, const ProtobufCMessageDescriptor *type, struct bytes b)
+{
+	return b.length <= PLAIN_BYTES ? plain_message(a, type, b, 0) : NULL;
+}
+
 void *wire_unpack(struct arena *a, const ProtobufCMessageDescriptor *type, struct bytes b,
 		  enum error *error)
 {
 	ProtobufCAllocator allocator = { arena_allocate, arena_keep, a };
 	struct census c = { 0 };
-	ProtobufCMessage *m;
+	ProtobufCMessage *m = wire_unpack_plain(a, type, b);
 
-	*error = take_census(type, b, 0, &c);
-	if (*error)
-		return NULL;
+	*error = m ? ERR_NONE : take_census(type, b, 0, &c);
+	if (m || *error)
+		return m;
 	m = protobuf_c_message_unpack(type, &allocator, b.length, b.data);
 	if (!m)
 		*error = ERR_MALFORMED;

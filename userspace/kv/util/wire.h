@@ -72,6 +72,11 @@ void wire_pack(struct buffer *out, const void *message);
 /* The message lacks the unknown fields. Returns NULL and sets @error if @b is refused. */
 void *wire_unpack(struct arena *a, const ProtobufCMessageDescriptor *type, struct bytes b,
 		  enum error *error);
+/*
+ * The quick part of wire_unpack(). It returns what protobuf-c would, or NULL unless the message is
+ * short, and has only known fields that are not repeated, in their order and their usual encoding.
+ */
+void *wire_unpack_plain(struct arena *a, const ProtobufCMessageDescriptor *type, struct bytes b);
 /* @message must be a result of wire_unpack(). */
 void *wire_copy(struct arena *a, const ProtobufCMessage *message);
 void *arena_allocate(void *arena, size_t size);

@@ -10,6 +10,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "plain.h"
 #include "readers.h"
 #include "store/pack.h"
 #include "tap.h"
@@ -247,6 +248,16 @@ static void e3_an_unknown_field_does_not_reach_the_log(void)
 
 	arena_free(&arena);
 	check(length == sizeof(txn) - 2);
+}
+
+static void e3_a_plain_message_is_read_as_by_protobuf_c(void)
+{
+	check(plain_agrees(&kv__entry__descriptor));
+	check(plain_agrees(&kv__put__descriptor));
+	check(plain_agrees(&kv__range__descriptor));
+	check(plain_agrees(&kv__compare__descriptor));
+	check(plain_agrees(&kv__watch__descriptor));
+	check(plain_agrees(&kv__user_add__descriptor));
 }
 
 static void e7_compaction_keeps_the_changes_at_its_revision(void)
@@ -1189,6 +1200,7 @@ int main(void)
 	run(e3_format_1_knows_no_later_field);
 	run(e3_only_format_3_has_short_revisions);
 	run(e3_an_unknown_field_does_not_reach_the_log);
+	run(e3_a_plain_message_is_read_as_by_protobuf_c);
 	run(e7_compaction_keeps_the_changes_at_its_revision);
 	run(e7_the_revision_outlasts_all_keys);
 	run(e8_a_snapshot_has_history_and_leases);
