@@ -1016,7 +1016,8 @@ unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock);
  * paxosnl_lock_close - release a lock or leave its queue, and free the claim
  * @lock: the claim in any state, or NULL
  *
- * Does not wait. paxosnl_log_flush() waits until the release is decided.
+ * Does not wait. paxosnl_log_flush() waits until the release is decided, for at most the timeout of
+ * the handle. The handle repeats a failed release, also after that time, until it is closed.
  */
 void paxosnl_lock_close(struct paxosnl_lock *lock);
 
@@ -1024,7 +1025,7 @@ void paxosnl_lock_close(struct paxosnl_lock *lock);
  * paxosnl_lock_close_begin - do the same as paxosnl_lock_close(), and report the release
  * @lock: the claim in any state
  * @done: called once, within the timeout of the handle, unless this function fails. With
- *	PAXOSNL_OK, the release is decided. Otherwise the claim may stay until it expires.
+ *	PAXOSNL_OK, the release is decided. Otherwise the handle goes on repeating it.
  * @data: passed to @done
  *
  * Return: PAXOSNL_OK; or PAXOSNL_FAILED, and the claim is still open.

@@ -1611,6 +1611,107 @@ static void release_is_reported_once(void)
 	check(!paxosnl_log_flush(at(0)));
 }
 
+static void refused_release_and_withdrawal_are_repeated(void)
+{
+	struct paxosnl_lock *held, *waiting;
+
+	begin();
+	n_receipts = 0;
+	held = join(0, "x");
+	waiting = join(0, "x");
+	refusal = -ENOMEDIUM;
+	paxosnl_lock_close(waiting);
+	check(!paxosnl_lock_close_begin(held, keep_receipt, NULL));
+	check(locks_wake(at(0)) > nl_now() && locks_wake(at(0)) < nl_now() + 1000 * TTL / 4);
+	pass(TTL / 4, 1, 0);
+	check(!n_receipts && claims_are(1, "x=1 x=0 "));
+	refusal = 0;
+	check(!paxosnl_log_flush(at(0)) && n_receipts == 1 && !receipts[0].status);
+	check(claims_are(1, "") && TAILQ_EMPTY(&at(0)->locks));
+}
+
+static void release_is_repeated_after_its_report(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	n_receipts = 0;
+	lock = join(0, "x");
+	paxosnl_log_set_timeout(at(0), 150);
+	refusal = -ENOMEDIUM;
+	check(!paxosnl_lock_close_begin(lock, keep_receipt, NULL));
+	/* The second attempt is still in flight when the report is due. */
+	refusal = 0;
+	nodes[0].cut = true;
+	pass(155, 1, 0);
+	check(n_receipts == 1 && receipts[0].status);
+	pass(3 * TTL, 1, 0);
+	nodes[0].cut = false;
+	pass(TTL / 4, 1, 0);
+	check(n_receipts == 1 && claims_are(1, "") && TAILQ_EMPTY(&at(0)->locks));
+}
+
+static void release_after_the_time_to_live_succeeds(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	lock = join(0, "x");
+	ms += TTL;
+	paxosnl_lock_close(lock);
+	check(!paxosnl_log_flush(at(0)) && claims_are(1, ""));
+}
+
+static void closed_handle_tries_a_failed_release_again(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	lock = join(0, "x");
+	paxosnl_log_set_timeout(at(0), 20);
+	refusal = -ENOMEDIUM;
+	paxosnl_lock_close(lock);
+	check(paxosnl_log_flush(at(0)) == PAXOSNL_REFUSED && errno == ENOMEDIUM);
+	refusal = 0;
+	paxosnl_log_close(at(0));
+	check(!paxosnl_log_open(&here->log, "g") && claims_are(2, ""));
+}
+
+static void release_without_a_claim_delays_no_flush(void)
+{
+	struct paxosnl_lock *expired;
+	int64_t began;
+
+	begin();
+	expired = join(0, "x");
+	refusal = -ENOMEDIUM;
+	pass(TTL, 1, 0);
+	began = ms;
+	paxosnl_lock_close(expired);
+	paxosnl_lock_close(join(1, "never submitted"));
+	check(paxosnl_log_flush(at(0)) && paxosnl_log_flush(at(1)) && ms < began + 10);
+	check(TAILQ_EMPTY(&at(1)->locks));
+}
+
+static void failed_application_repeats_its_withdrawal(void)
+{
+	struct paxosnl_lock *waiting;
+	int i;
+
+	begin();
+	follow(0, NULL, 0);
+	join(1, "x");
+	waiting = join(0, "x");
+	check(!paxosnl_log_append(at(1), NULL, "!", 1, NULL));
+	refusal = -ENOMEDIUM;
+	check(paxosnl_log_run(at(0), 0) && errno == ECANCELED);
+	refusal = 0;
+	for (i = 0; i < TTL / 4; i++, ms++)
+		paxosnl_log_run(at(0), 0);
+	check(paxosnl_lock_wait(waiting, 0) == PAXOSNL_FAILED && errno == ECANCELED);
+	check(claims_are(2, "x=1 "));
+}
+
 static void failed_application_gives_up_its_claims(void)
 {
 	struct paxosnl_lock *held, *waiting, *timed, *next, *later, *none;
@@ -2108,6 +2209,12 @@ static void run_all(void)
 	run(candidate_reads_no_log_without_locks);
 	run(holders_never_overlap);
 	run(release_is_reported_once);
+	run(refused_release_and_withdrawal_are_repeated);
+	run(release_is_repeated_after_its_report);
+	run(release_after_the_time_to_live_succeeds);
+	run(closed_handle_tries_a_failed_release_again);
+	run(release_without_a_claim_delays_no_flush);
+	run(failed_application_repeats_its_withdrawal);
 	run(failed_application_gives_up_its_claims);
 	run(old_module_tells_no_leader);
 }

@@ -1237,8 +1237,7 @@ enum paxosnl_status paxosnl_log_flush(struct paxosnl_log *log)
 	while (log_has_values(log) || (log->releases && nl_now() < end))
 		log_turn(log, log_has_values(log) ? UINT64_MAX : end);
 	if (log->releases && !log->unflushed.status)
-		failure_set(&log->unflushed, PAXOSNL_NOT_KNOWN, ETIMEDOUT,
-			    "the release of a lock was not decided in time");
+		failure_set(&log->unflushed, PAXOSNL_NOT_KNOWN, ETIMEDOUT, WHY_UNRELEASED);
 	status = log_return(log, &log->unflushed);
 	log->unflushed.status = PAXOSNL_OK;
 	return status;

@@ -9,6 +9,8 @@
 #include "driver/writer.h"
 #include "netlink/owner.h"
 
+#define WHY_UNRELEASED	"the release of a lock was not decided in time"
+
 /**
  * struct failure - an error that the program gets later
  * @status: enum paxosnl_status, PAXOSNL_OK = no error

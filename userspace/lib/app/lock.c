@@ -43,7 +43,11 @@
  * @deadline: for CLAIM_TRY, time to give up the attempt
  * @awaited: paxosnl_lock_wait() is using this structure, so the structure must not be freed even if
  *	a callback closes the lock
+ * @expires: time at which the claim is expected to expire, 0 = no request can have reached the log
+ * @leaves: the release is not decided yet, so it is repeated, also after its report
  * @closed: the program has closed the lock
+ * @report_at: time at which the program gets the result of the release, from nl_now();
+ *	UINT64_MAX = it awaits none
  * @done: gets the result of the release, NULL = paxosnl_log_flush() does
  * @data: passed to @done
  * @failure: why the lock is not held; after the close, why the release has failed
@@ -64,7 +68,10 @@ struct paxosnl_lock {
 	uint64_t next_at;
 	uint64_t deadline;
 	bool awaited;
+	uint64_t expires;
+	bool leaves;
 	bool closed;
+	uint64_t report_at;
 	paxosnl_done_cb done;
 	void *data;
 	struct failure failure;
@@ -81,6 +88,18 @@ static bool lock_is_live(const struct paxosnl_lock *lock)
 	return !lock->closed && lock->state <= PAXOSNL_LOCK_HELD;
 }
 
+static bool lock_owes_report(const struct paxosnl_lock *lock)
+{
+	return lock->report_at != UINT64_MAX;
+}
+
+static bool lock_error_is_final(const struct paxosnl_lock *lock, int error)
+{
+	const struct paxosnl *nl = lock->log->nl;
+
+	return nl_mode(nl)->is_final && nl_mode(nl)->is_final(nl, error);
+}
+
 /*
  * Record an error. The error ends the claim only if the claim comes from paxosnl_lock_try() and has
  * not got the lock yet. All other claims stay active. They stay active even if the group is
@@ -90,13 +109,10 @@ static bool lock_is_live(const struct paxosnl_lock *lock)
 static void lock_note_failure(struct paxosnl_lock *lock, enum paxosnl_status status, int error,
 			      const char *why)
 {
-	const struct paxosnl *nl = lock->log->nl;
-	const bool final = nl_mode(nl)->is_final && nl_mode(nl)->is_final(nl, error);
-
 	if (!lock_is_live(lock))
 		return;
 	failure_set(&lock->failure, PAXOSNL_NOT_KNOWN, ETIMEDOUT, "%s", why);
-	if (!lock->token && (lock->verb == CLAIM_TRY || final)) {
+	if (!lock->token && (lock->verb == CLAIM_TRY || lock_error_is_final(lock, error))) {
 		lock_end(lock, error, why);
 		lock->failure.status = status;
 	}
@@ -117,28 +133,48 @@ static void lock_done_cb(const struct paxosnl_receipt *receipt, void *data)
 	} else {
 		lock->applied = log->requests.session.read;
 	}
-	if (lock->closed && !lock->pending) {
-		log->releases--;
-		if (!lock->done)
-			log_keep_failure(receipt, log);
-		else if (receipt->status)
-			failure_set(&lock->failure, receipt->status, receipt->error, "%s",
-				    receipt->why);
-	}
+	if (receipt->status == PAXOSNL_OK || receipt->status == PAXOSNL_NOT_KNOWN)
+		lock->expires = lock->own.stamp + lock->own.shown.ttl;
 }
 
-static int lock_request(struct paxosnl_lock *lock, enum claim_verb verb)
+static void lock_release_cb(const struct paxosnl_receipt *receipt, void *data)
+{
+	struct paxosnl_lock *lock = data;
+
+	lock->pending--;
+	lock->log->look_at = 0;
+	if (!lock->leaves)
+		return;
+	lock->leaves = receipt->status && lock->expires &&
+		       !lock_error_is_final(lock, receipt->error);
+	lock->next_at = nl_uptime() + LOCK_RETRY;
+	if (!lock_owes_report(lock))
+		return;
+	failure_set(&lock->failure, receipt->status, receipt->error, "%s", receipt->why);
+	/* The program need not wait for further attempts if the claim expires anyway. */
+	if (!lock->leaves || nl_uptime() >= lock->expires)
+		lock->report_at = 0;
+}
+
+static void lock_request(struct paxosnl_lock *lock, enum claim_verb verb)
 {
 	uint8_t bytes[CLAIM_ENTRY_MAX];
 	int rc;
 
 	lock->own.stamp = nl_uptime();
 	rc = writer_add(&lock->log->requests, PAXOS_KIND_LOCK, NULL, bytes,
-			claim_encode(&lock->own, verb, lock->own.stamp, bytes), lock_done_cb, lock);
+			claim_encode(&lock->own, verb, lock->own.stamp, bytes),
+			verb == CLAIM_RELEASE ? lock_release_cb : lock_done_cb, lock);
 	lock->pending += !rc;
 	lock->asked = !rc && verb <= CLAIM_TRY;
 	lock->next_at = lock->own.stamp + (rc ? LOCK_RETRY : lock->own.shown.ttl / 4);
-	return rc;
+}
+
+/* A release names the claim's random owner, so a second copy has no effect. */
+static void lock_release(struct paxosnl_lock *lock)
+{
+	lock->leaves = true;
+	lock_request(lock, CLAIM_RELEASE);
 }
 
 static void lock_name_holder(struct paxosnl_lock *lock, int error)
@@ -194,7 +230,7 @@ static void lock_check_time(struct paxosnl_lock *lock)
 
 	if (lock_is_live(lock) && owner_is_lost(&lock->log->owner))
 		lock_end(lock, EBADFD, OWNER_LOST);
-	if (lock->state != PAXOSNL_LOCK_HELD || nl_uptime() < lock->until)
+	if (lock->closed || lock->state != PAXOSNL_LOCK_HELD || nl_uptime() < lock->until)
 		return;
 	snprintf(why, sizeof(why), "it was not renewed in time%s%s",
 		 lock->failure.status ? ": " : "", lock->failure.status ? lock->failure.why : "");
@@ -209,6 +245,8 @@ static struct claim *lock_step(struct paxosnl_lock *lock)
 	struct claim *c = NULL;
 
 	lock_check_time(lock);
+	if (lock->leaves && !lock->pending && nl_uptime() >= lock->next_at)
+		lock_release(lock);
 	if (!lock_is_live(lock))
 		return NULL;
 	if (log->blind.status) {
@@ -267,21 +305,31 @@ static void lock_rouse(struct paxosnl_lock *lock)
 	TAILQ_INSERT_TAIL(&log->locks, lock, link);
 }
 
-static void lock_report_release(const struct paxosnl_lock *lock)
+static void lock_report_release(struct paxosnl_lock *lock)
 {
 	const struct failure *f = &lock->failure;
 	const struct paxosnl_receipt receipt = {
 		f->status, f->status ? f->error : 0, .why = f->status ? f->why : "",
 	};
 
-	lock->done(&receipt, lock->data);
+	lock->report_at = UINT64_MAX;
+	lock->log->releases--;
+	if (lock->done)
+		lock->done(&receipt, lock->data);
+	else
+		log_keep_failure(&receipt, lock->log);
+}
+
+static bool lock_is_needed(const struct paxosnl_lock *lock)
+{
+	return lock->leaves || lock->pending || lock->awaited || lock_owes_report(lock);
 }
 
 /* Update each lock of a handle from its claim, and renew the claim. Free the released locks. */
 void locks_step(struct paxosnl_log *log)
 {
 	const bool all = log->blind.status || log->upsets != log->view.upsets;
-	struct lock_list released = TAILQ_HEAD_INITIALIZER(released);
+	struct lock_list closed = TAILQ_HEAD_INITIALIZER(closed);
 	struct paxosnl_lock *lock, *next;
 	struct claim *c;
 
@@ -290,22 +338,24 @@ void locks_step(struct paxosnl_log *log)
 		lock_rouse(lock);
 	for (lock = TAILQ_FIRST(&log->locks); lock; lock = next) {
 		next = TAILQ_NEXT(lock, link);
-		if (lock->closed && !lock->pending && !lock->awaited) {
-			TAILQ_REMOVE(&log->locks, lock, link);
-			TAILQ_INSERT_HEAD(&released, lock, link);
-			continue;
-		}
 		c = lock_step(lock);
+		if (lock->closed) {
+			TAILQ_REMOVE(&log->locks, lock, link);
+			TAILQ_INSERT_HEAD(&closed, lock, link);
+		}
 		if (c && lock->state == PAXOSNL_LOCK_HELD && !lock->pending &&
 		    c->stamp == lock->own.stamp)
 			lock_rest(lock, c);
 	}
 	/* A callback may open and close other locks, so it must not run in the loop above. */
-	for (lock = TAILQ_FIRST(&released); lock; lock = next) {
+	for (lock = TAILQ_FIRST(&closed); lock; lock = next) {
 		next = TAILQ_NEXT(lock, link);
-		if (lock->done)
+		if (nl_now() >= lock->report_at)
 			lock_report_release(lock);
-		free(lock);
+		if (lock_is_needed(lock))
+			TAILQ_INSERT_HEAD(&log->locks, lock, link);
+		else
+			free(lock);
 	}
 }
 
@@ -313,17 +363,19 @@ void locks_step(struct paxosnl_log *log)
 uint64_t locks_wake(const struct paxosnl_log *log)
 {
 	const struct paxosnl_lock *lock = TAILQ_FIRST(&log->resting);
-	uint64_t at = lock ? lock_due(lock) : UINT64_MAX, now;
+	uint64_t at = lock ? lock_due(lock) : UINT64_MAX, report_at = UINT64_MAX, now;
 
-	TAILQ_FOREACH(lock, &log->locks, link)
+	TAILQ_FOREACH(lock, &log->locks, link) {
 		if (lock_is_live(lock))
 			at = MIN(at, lock_due(lock));
-		else if (lock->done && !lock->pending)
-			return 0;
+		else if (lock->leaves && !lock->pending)
+			at = MIN(at, lock->next_at);
+		report_at = MIN(report_at, lock->report_at);
+	}
 	if (at == UINT64_MAX)
-		return at;
+		return report_at;
 	now = nl_uptime();
-	return at > now ? nl_now() + 1000 * (at - now) : 0;
+	return at > now ? MIN(report_at, nl_now() + 1000 * (at - now)) : 0;
 }
 
 /* Submit new requests at once, because the program may not call paxosnl_log_run() for a while. */
@@ -367,6 +419,7 @@ static enum paxosnl_status lock_open(struct paxosnl_log *log, const char *name, 
 		    "the group has not decided the request yet");
 	lock->log = log;
 	lock->verb = verb;
+	lock->report_at = UINT64_MAX;
 	lock->deadline = verb == CLAIM_TRY ? nl_uptime() + log->requests.timeout : UINT64_MAX;
 	TAILQ_INSERT_HEAD(&log->locks, lock, link);
 	*lockp = lock;
@@ -456,30 +509,31 @@ void locks_give_up(struct paxosnl_log *log)
 		if (lock->token)
 			continue;
 		lock->failure = log->stuck;
-		lock_request(lock, CLAIM_RELEASE);
+		lock_release(lock);
 	}
 	writer_step(&log->requests);
 }
 
+static void lock_await_release(struct paxosnl_lock *lock)
+{
+	failure_set(&lock->failure, lock->leaves ? PAXOSNL_NOT_KNOWN : PAXOSNL_OK, ETIMEDOUT,
+		    WHY_UNRELEASED);
+	lock->report_at = lock->leaves ? log_deadline(lock->log) : 0;
+	lock->log->releases++;
+}
+
 void paxosnl_lock_close(struct paxosnl_lock *lock)
 {
-	int rc = 0;
-
 	if (!lock || lock->closed)
 		return;
 	lock_rouse(lock);
 	lock->closed = true;
 	if (!owner_take(&lock->log->owner))
 		return;
-	/*
-	 * Release the claim, unless a CLAIM_TRY made no claim because the lock had another holder.
-	 * If the release fails, the claim will expire instead.
-	 */
+	/* A CLAIM_TRY has made no claim if the lock had another holder. */
 	if (lock->failure.error != EBUSY || lock->token)
-		rc = lock_request(lock, CLAIM_RELEASE);
-	failure_set(&lock->failure, rc ? PAXOSNL_FAILED : PAXOSNL_OK, -rc,
-		    "the release cannot be queued, so the claim will expire");
-	lock->log->releases += !!lock->pending;
+		lock_release(lock);
+	lock_await_release(lock);
 	locks_send(lock->log);
 }
 
@@ -506,6 +560,12 @@ void locks_close(struct paxosnl_log *log)
 	TAILQ_FOREACH(lock, &log->locks, link) {
 		lock->done = NULL;
 		paxosnl_lock_close(lock);
+		/* The program has waited for this release before, so it gets only one attempt. */
+		if (lock->leaves && !lock_owes_report(lock) && nl_uptime() < lock->expires) {
+			lock->expires = nl_uptime();
+			lock->next_at = 0;
+			lock_await_release(lock);
+		}
 	}
 }
 
