@@ -7,9 +7,12 @@ import asyncio
 import contextlib
 import ctypes
 import errno
+import functools
+import gc
 import glob
 import io
 import json
+import logging
 import os
 import re
 import shutil
@@ -20,6 +23,7 @@ import textwrap
 import threading
 import time
 import unittest
+from collections.abc import AsyncIterator, Iterator
 from concurrent.futures import CancelledError, ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import quote
@@ -414,6 +418,120 @@ def test_wrong_use_fails_without_an_effect():
         assert log.append(b'').instance == NO_OP + 1
     raises(paxos.Failed, log.append, b'')
     log.close()
+
+
+async def coroutine(*_: object) -> None:
+    pass
+
+
+def generator(*_: object) -> Iterator[None]:
+    yield
+
+
+async def async_generator(*_: object) -> AsyncIterator[None]:
+    yield
+
+
+def sum_with(**methods: object) -> Sum:
+    return type('Changed', (Sum,), methods)()
+
+
+def test_function_that_would_never_run_is_refused() -> None:
+    instance = type('Callable', (), {'__call__': coroutine})()
+    for function in coroutine, generator, async_generator, instance:
+        for name in 'apply', 'save', 'load', 'freeze', 'resume':
+            check.assertRaisesRegex(TypeError, name, at, 0, sum_with(**{name: function}))
+        raises(TypeError, at, 0, type('Changed', (Reader,), {'apply': function})())
+        raises(TypeError, paxos.Log, 'demo', Sum(), flush=function)
+    with at(0, sum_with(apply=lambda *_: generator())) as log:
+        assert list(log.execute(b'')) == list(log.read(generator)) == [None]
+        raises(TypeError, log.read, coroutine)
+        raises(TypeError, log.submit(b'').add_done_callback, coroutine)
+
+
+def test_decorated_function_that_never_runs_stores_nothing() -> None:
+    with at(0, Sum()) as log:
+        log.execute(b'5')
+        trim(log.save())
+        log.execute(b'1')
+    for function in coroutine, generator, async_generator:
+        decorated = functools.wraps(function)(lambda *_: function())
+        for name in 'apply', 'save', 'load', 'freeze':
+            with raises(paxos.Failed) as caught, at(0, sum_with(**{name: decorated})) as log:
+                log.sync()
+                log.save()
+            assert isinstance(caught.exception.__cause__, TypeError), (name, caught.exception)
+    with at(0, Sum()) as log:
+        assert log.execute(b'1') == 7
+    logging.disable(logging.NOTSET)
+    with check.assertLogs('paxos') as said, \
+            paxos.Log('demo', Sum(), timeout=PATIENT, flush=lambda _: coroutine()) as log:
+        log.sync()
+    assert 'body of flush()' in said.output[0]
+
+
+def test_log_is_closed_quietly_while_the_interpreter_exits() -> None:
+    script = '''if True:
+        import asyncio, os, paxos
+        from contextlib import AsyncExitStack
+
+        class Client:
+            def __del__(self):
+                try:
+                    self.log.append(b'')
+                except paxos.Failed:
+                    self.log.close()
+                    os.write(1, b'closed')
+
+        def blocks():
+            with paxos.Log('demo', timeout=600) as log, log.lock('a', ttl=600):
+                yield
+
+        async def async_blocks():
+            async with paxos.AsyncLog('demo', timeout=600) as log, AsyncExitStack() as stack:
+                asyncio.run(stack.enter_async_context(log.lock('b', ttl=600)))
+                await asyncio.sleep(0)
+
+        client, unfinished = Client(), [blocks(), async_blocks()]
+        client.log = paxos.Log('demo')
+        for body in unfinished:
+            body.send(None)'''
+    said = output(sys.executable, '-Bc', script, stderr=subprocess.STDOUT, timeout=PATIENT)
+    assert said == 'closed', said
+
+
+def test_cancelled_wait_keeps_no_memory() -> None:
+    async def objects_after_waits(log: paxos.AsyncLog) -> int:
+        for _ in range(500):
+            task = asyncio.create_task(log.wait())
+            await asyncio.sleep(0)
+            task.cancel()
+            await asyncio.wait([task])
+        gc.collect()
+        return len(gc.get_objects())
+
+    async def main() -> None:
+        async with at(0, Sum(), kind=paxos.AsyncLog) as log:
+            patient = asyncio.create_task(log.wait())
+            before = await objects_after_waits(log)
+            assert await objects_after_waits(log) < before + 250 and not patient.done()
+            await log.append(b'no number')
+            for waiter in patient, log.wait():
+                with raises(paxos.Failed):
+                    await waiter
+
+    asyncio.run(main())
+
+
+def test_release_outlasts_a_restart() -> None:
+    for unprivileged in False, True:
+        with Sandbox(1, unprivileged=unprivileged) as group:
+            log = group.log(timeout=0.5)
+            with log.lock('l', ttl=10 * PATIENT):
+                group.stop(1)
+            group.start(1)
+            with group.log(timeout=PATIENT).lock('l', ttl=PATIENT, timeout=PATIENT) as lock:
+                assert lock.held
 
 
 def test_closed_log_leaves_no_thread_and_no_descriptor():

@@ -6,7 +6,7 @@ from asyncio import wrap_future
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from ._futures import patience, settle
+from ._futures import Waiters, patience, settle
 from ._handle import Handle
 from ._lock import BaseLock
 from ._types import Application, Claim, Health, Info, Position, Receipt
@@ -23,11 +23,14 @@ class AsyncLock(BaseLock):
         try:
             await wrap_future(acquired)
         except BaseException:
-            self._release()
+            if not self._handle.is_frozen():
+                self._release()
             raise
         return self
 
     async def __aexit__(self, kind: object, *_: object) -> None:
+        if self._handle.is_frozen():
+            return
         with patience(self._handle.timeout) as left:
             await settle(self._release(), self._handle.timeout if left is None else left)
         if kind is None:
@@ -43,6 +46,7 @@ class AsyncLog:
     def __init__(self, group: str | int, application: Application | None = None, *,
                  timeout: float = 10, flush: Callable[[Position], None] | None = None) -> None:
         self._handle = Handle(group, application, timeout, flush)
+        self._ended = Waiters(self._handle.ended)
 
     async def __aenter__(self: T) -> T:
         return self
@@ -97,9 +101,11 @@ class AsyncLog:
         return await wrap_future(self._handle.info())
 
     async def wait(self) -> None:
-        await wrap_future(self._handle.ended)
+        await self._ended.wait()
 
     async def close(self) -> None:
+        if self._handle.is_frozen():
+            return
         try:
             with patience(self._handle.timeout) as left:
                 await settle(self._handle.close(), left)

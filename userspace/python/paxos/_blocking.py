@@ -29,6 +29,8 @@ class Lock(BaseLock):
         return self
 
     def __exit__(self, kind: object, *_: object) -> None:
+        if self._handle.is_frozen():
+            return
         released = self._release()
         if not self._handle.is_own_thread():
             with patience(self._handle.timeout) as left:
@@ -138,6 +140,8 @@ class Log:
 
         After Ctrl-C, wait for at most one timeout, and then drop the calls that are not sent yet.
         """
+        if self._handle.is_frozen():
+            return
         closed = self._handle.close()
         if not closed.done():
             self._handle.may_wait()

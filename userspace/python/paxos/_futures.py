@@ -12,6 +12,8 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from typing import Any, TypeVar
 
+from . import _callbacks
+
 T = TypeVar('T')
 INTERRUPTS = KeyboardInterrupt, asyncio.CancelledError
 logger = logging.getLogger('paxos')
@@ -23,11 +25,13 @@ class Promise(Future[T]):
     def add_done_callback(self, fn: Callable[[Future[T]], object]) -> None:
         def guarded(future: Future[T]) -> None:
             try:
-                fn(future)
+                _callbacks.run('callback', fn, future)
             except BaseException:
                 if threading.current_thread() is threading.main_thread():
                     raise
                 logger.exception('the callback of a future has failed')
+
+        _callbacks.check('callback', fn)
         super().add_done_callback(guarded)
 
 
@@ -36,6 +40,32 @@ def running() -> Future[Any]:
     future: Future[Any] = Promise()
     future.set_running_or_notify_cancel()
     return future
+
+
+class Waiters:
+    """The tasks that wait for a future with a long life.
+
+    A future never drops a callback, so with wrap_future() it would keep each cancelled wait.
+    """
+
+    def __init__(self, future: Future[None]) -> None:
+        self._future = future
+        self._waiting: set[Future[None]] = set()
+        future.add_done_callback(self._wake)
+
+    def _wake(self, _: Future[None]) -> None:
+        for woken in self._waiting.copy():
+            woken.set_result(None)
+
+    async def wait(self) -> None:
+        woken = running()
+        self._waiting.add(woken)
+        try:
+            if not self._future.done():
+                await asyncio.wrap_future(woken)
+        finally:
+            self._waiting.remove(woken)
+        self._future.result()
 
 
 def capture(function: Callable[[], T]) -> Callable[[], T]:

@@ -13,6 +13,7 @@ import itertools
 import logging
 import os
 import select
+import sys
 import threading
 import time
 from collections import deque
@@ -21,7 +22,7 @@ from concurrent.futures import Future
 from dataclasses import dataclass
 from typing import Any, NamedTuple, TypeVar
 
-from . import _c
+from . import _c, _callbacks
 from ._errors import Error, Failed, NoResult, NotKnown, Refused
 from ._futures import Promise, capture, logger, running
 from ._types import (ALL_TOPICS, Application, Claim, Entry, Health, Info, Position, Receipt,
@@ -59,6 +60,10 @@ class Job(NamedTuple):
 
 
 class Handle:
+    #: After the functions of atexit, Python runs no thread but the main one, so a destructor must
+    #: not wait for the handle's thread or take its mutex. Globals may be gone by then.
+    is_frozen = staticmethod(sys.is_finalizing)
+
     def __init__(self, group: str | int, application: Application | None, timeout: float,
                  flush: Callable[[Position], None] | None = None) -> None:
         self.lib = _c.library()
@@ -66,6 +71,7 @@ class Handle:
         self.application = application
         self.timeout = timeout
         self.pid = os.getpid()
+        self._check_process()
         #: apply() or load() has raised an exception
         self.failed = False
         #: the thread calls each of these after each run, and with True before it closes the handle
@@ -100,6 +106,7 @@ class Handle:
 
     def _open(self, group: str | int, timeout: int) -> None:
         lib, log = self.lib, self.log
+        _callbacks.check('flush', self._flush)
         if isinstance(group, int):
             fd = _c.unsigned('descriptor', group, 31)
             self.check(lib.paxosnl_log_open_channel(ctypes.byref(log), fd))
@@ -146,12 +153,13 @@ class Handle:
             entry.recovery = None
         elif self._recovery.value:
             entry.recovery = self._recovery.value
-        result = self.application.apply(entry)
+        result = _callbacks.run_apply(self.application.apply, entry)
         self._applied = True
         if call:
             call.applied = result
 
     def _follow(self, application: Application) -> None:
+        _callbacks.check('apply', application.apply)
         # The structure keeps the callback alive.
         self._follower = _c.Application(
             _c.EntryCb(self._guard(self._apply)), None, None, _c.text('topic', application.topic),
@@ -171,7 +179,7 @@ class Handle:
     def _flush_now(self, flush: Callable[[Position], object]) -> None:
         position = self._position()
         try:
-            flush(position)
+            _callbacks.run('flush', flush, position)
             self.check(self.lib.paxosnl_log_durable(self.log, position.instance))
         except BaseException:
             logger.warning('%s: cannot flush the state', self._thread.name, exc_info=True)
@@ -180,15 +188,20 @@ class Handle:
     def _serve(self, machine: StateMachine) -> None:
         def save(fd: int) -> None:
             with open(fd, 'wb', closefd=False) as file:
-                machine.save(file)
+                _callbacks.run('save', machine.save, file)
 
         def load(fd: int) -> None:
             with open(fd, 'rb', closefd=False) as file:
-                machine.load(file, self._position())
+                _callbacks.run('load', machine.load, file, self._position())
 
+        def freeze(_: int) -> None:
+            _callbacks.run('freeze', machine.freeze)
+
+        for name in 'apply', 'save', 'load', 'freeze':
+            _callbacks.check(name, getattr(machine, name))
         if machine.start:
             raise ValueError('a state machine has no "start": override resume()')
-        instance, running_hash = machine.resume()
+        instance, running_hash = _callbacks.run('resume', machine.resume)
         self._service = _c.Service(
             ctypes.sizeof(_c.Service), _c.text('name', machine.name),
             _c.text('topic', machine.topic), _c.unsigned('instance', instance),
@@ -197,7 +210,7 @@ class Handle:
         if type(machine).save is not StateMachine.save:
             self._service.save = _c.FileCb(self._guard(save, False))
         if type(machine).freeze is not StateMachine.freeze:
-            self._service.freeze = _c.FileCb(self._guard(lambda _: machine.freeze(), False))
+            self._service.freeze = _c.FileCb(self._guard(freeze, False))
         self.check(self.lib.paxosnl_log_serve(self.log, self._service, None))
 
     # The handle's thread
@@ -333,6 +346,9 @@ class Handle:
             raise Failed(errno.EDEADLK, "a function that runs in the log's thread must not wait")
 
     def _check_process(self) -> None:
+        if self.is_frozen():
+            raise Failed(errno.ESHUTDOWN, 'the interpreter is exiting: use the log earlier, for '
+                         'example in a function of atexit')
         if os.getpid() != self.pid:
             raise Failed(errno.EBADFD, 'the log was opened before fork(): open it in this process')
 
@@ -396,6 +412,8 @@ class Handle:
         return self._begin(self.lib.paxosnl_log_resolve_begin, value, lambda *_: True, True)
 
     def read(self, function: Callable[[], T]) -> Future[Callable[[], T]]:
+        # The caller gets a generator as the result, and runs it.
+        _callbacks.check('function', function, may_yield=True)
         return self._begin(self.lib.paxosnl_log_barrier, (), lambda *_: capture(function))
 
     def durable(self, position: Position) -> None:
