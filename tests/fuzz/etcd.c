@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the reader of etcd's snapshots. The input is a database, to which the fuzzer adds a
- * checksum. It also corrects those of the two meta pages, unless the first byte is 0xff.
+ * Fuzzes the reader of etcd's snapshots. The input is a database, which is read without and with a
+ * checksum. The fuzzer corrects those of the two meta pages, unless the first byte is 0xff.
  */
 #include <sodium.h>
 
@@ -41,11 +41,19 @@ static void check_keys(const struct etcd_file *f)
 	arena_free(&arena);
 }
 
+static void read_file(struct bytes file)
+{
+	struct etcd_file f;
+
+	if (!etcd_file_read(&f, file))
+		check_keys(&f);
+	etcd_file_free(&f);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const size_t length = roundup(size, BACKUP_BLOCK), all = length + crypto_hash_sha256_BYTES;
 	uint8_t *file = memcpy(allocate(all), data, size);
-	struct etcd_file f;
 	uint32_t page;
 
 	if (length && *file != 0xff) {
@@ -55,9 +63,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			correct_meta(file + le32toh(page));
 	}
 	crypto_hash_sha256(file + length, file, length);
-	if (!etcd_file_read(&f, (struct bytes){ file, all }))
-		check_keys(&f);
-	etcd_file_free(&f);
+	fuzz_check(etcd_file_check_sum((struct bytes){ file, all }) == SUM_RIGHT);
+	read_file((struct bytes){ file, length });
+	read_file((struct bytes){ file, all });
 	free(file);
 	return 0;
 }

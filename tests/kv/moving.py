@@ -3,6 +3,7 @@
 
 import contextlib
 import hashlib
+import lzma
 import os
 import pathlib
 import re
@@ -12,16 +13,18 @@ import subprocess
 import sys
 import tempfile
 import threading
+import zipfile
 
 import ktap
 from gateway import PATIENCE, Gateway
 from rpc import Rpc
-from servers import Etcd, Group, certify, etcdctl_line, events, output, ports, refuses
+from servers import Etcd, Group, Server, certify, etcdctl_line, events, output, ports, refuses
 
 ALL = {"key": b"\0", "range_end": b"\0"}
 RELEASES = sys.argv[1], os.environ["ETCD"]
 ETCDUTL = pathlib.Path(os.environ["ETCD"]).with_name("etcdutl")
 CLOSED = 3, "etcdserver: user name is empty"
+SKIP = "--skip-hash-check"
 ROOT = "--user", "root", "--password-file", "-"
 TO_ROOT = "--to-user", "root", "--to-password-file", "-"
 
@@ -166,7 +169,7 @@ def bad_file_of_etcd_changes_nothing():
                 (summed(good[:20] + b"\3" + good[21:]), "unknown version"),
                 (summed(good[:32] + b"\xff" + good[33:]), "of its head"),
                 (summed(good[:8192].ljust(len(good), b"\0")), "a page"),
-                (summed(good.replace(b"3.5.0", b"3.6.0")), "another release"),
+                (summed(good.replace(b"3.5.0", b"3.8.0")), "another release"),
                 (summed(good.replace(b"lease", b"leash")), "bucket is missing"),
                 (summed(good.replace(b"\n\3key\x10\2", b"\n\3key\x10\3")), "a key"),
                 (summed(good.replace(b"bob", b"bo\0")), "a user")):
@@ -177,6 +180,118 @@ def bad_file_of_etcd_changes_nothing():
         group[1].call("DeleteRange", **ALL)
         path.write_bytes(summed(good.replace(b"$2a$04$", b"$2a$20$")))
         assert '"bob" needs a new password' in tool(group[1], "--import", path)
+
+
+def file_of_3_6() -> bytes:
+    """etcd 3.6.6 has saved 201 keys, a lease, a compaction, and the users of the guide."""
+    return lzma.decompress(pathlib.Path(__file__).with_name("etcd-3.6.6.db.xz").read_bytes())
+
+
+def files_up_to_etcd_3_7_are_imported() -> None:
+    for version in b"3.6.0", b"3.7.0", b"3.8.0":
+        with Group(1) as group:
+            path = pathlib.Path(group.dir.name, "etcd.db")
+            raw = file_of_3_6()[:-32].replace(b"3.6.0", version)
+            for data in raw, raw + hashlib.sha256(raw).digest():
+                path.write_bytes(data)
+                if version == b"3.8.0":
+                    said = tool(group[1], "--import", path, status=1)
+                    assert "another release" in said and "damaged" not in said, said
+            if version != b"3.8.0":
+                assert "201 keys and 1 leases" in tool(group[1], "--import", path)
+                got = login(group[1], "web").call("Range", key=b"/shop/leased")
+                assert got["kvs"][0]["value"] == b"x"
+
+
+def raw_database_needs_its_option_and_a_stopped_etcd() -> None:
+    for program in RELEASES:
+        with etcd_of(program) as etcd, Group(1) as group:
+            server, path = group[1], f"{etcd.dir.name}/member/snap/db"
+            fill(Rpc(etcd.url))
+            wanted = contents(close(etcd), "mod_revision")
+            assert "etcd uses" in tool(server, "--import", path, SKIP, status=2)
+            assert "needs a file" in tool(server, "--import", etcd.url, SKIP, status=1)
+            etcd.process.terminate()
+            etcd.process.wait()
+            assert f"--import {path} {SKIP}" in tool(server, "--import", etcd.dir.name, status=1)
+            said = tool(server, "--import", path, status=1)
+            assert SKIP in said and "damaged" not in said, said
+            assert f"keys {len(wanted[0])}\n" in output(["paxos-kv", "--check", path, SKIP])
+            assert "may lack the last writes" in tool(server, "--import", path, SKIP)
+            assert contents(login(server), "mod_revision") == wanted
+
+
+def skipped_hash_leaves_the_other_checks() -> None:
+    with Group(1) as group:
+        path, raw = save(group[1], group), file_of_3_6()[:-32]
+        for data in path.read_bytes()[:-32] + bytes(32), raw[:3 * 4096]:
+            path.write_bytes(data)
+            assert "is damaged" in tool(group[1], "--import", path, SKIP, status=1)
+        for heads, status in ([0], 0), ([4096], 0), ([0, 4096], 1):
+            torn = bytearray(raw)
+            for at in heads:
+                torn[at + 35] ^= 1
+            path.write_bytes(torn)
+            said = output(["paxos-kv", "--check", path, SKIP], status)
+            assert ("of its head" if status else "keys 201") in said, said
+        path.write_bytes(raw + bytes(32))
+        assert "warning: the checksum" in tool(group[1], "--import", path, SKIP)
+
+
+def packed_file_or_pipe_gets_the_command_that_helps() -> None:
+    def refusal(name: str) -> str:
+        said = tool(group[1], "--import", name, status=1)
+        assert said.replace("--import", "--check") == output(["paxos-kv", "--check", name], 1)
+        assert "damaged" not in said, said
+        return said
+
+    with Group(1) as group, contextlib.chdir(group.dir.name):
+        pathlib.Path("etcd.db").write_bytes(file_of_3_6())
+        with zipfile.ZipFile("zipped", "w") as archive:
+            archive.write("etcd.db")
+        assert '"unzip zipped"' in refusal("zipped")
+        for flags in "-czf", "-cJf":
+            output(["tar", "--remove-files", flags, "it's packed", "etcd.db"])
+            for name in "it's packed", "it's packed.unpacked":
+                output(["sh", "-c", refusal(name).split('"')[1]])
+        os.mkfifo("fifo")
+        for name in "fifo", "/dev/stdin", "-":
+            assert "> FILE" in refusal(name)
+        assert "no file from" in refusal(__file__)
+        assert "201 keys" in tool(group[1], "--import", "etcd.db")
+
+
+def used_by(server: Server) -> int:
+    return int(re.search(r"used (\d+)", server.tool("--show"))[1])
+
+
+def file_beyond_the_quota_changes_nothing() -> None:
+    with etcd_of() as etcd, Group(1) as first, Group(1) as group:
+        fill(Rpc(etcd.url))
+        path = save(etcd, first)
+        first[1].tool("--import", path)
+        used = used_by(first[1])
+        group[1].tool("--set", f"quota={used - 1}")
+        said = tool(group[1], "--import", path, status=2)
+        assert f"needs {used} bytes" in said and "--set quota=3M" in said, said
+        assert group[1].call("Range", **ALL)["header"]["revision"] == 1
+        group[1].tool("--set", f"quota={used}")
+        group[1].tool("--import", path)
+
+
+def value_that_no_put_can_write_gets_a_warning() -> None:
+    longest = bytes(1536 * 1024 - 24)
+    with etcd_of(None, "--max-request-bytes=2000000") as etcd, Group(1) as first:
+        Rpc(etcd.url).call("Put", key=b"a", value=longest)
+        Rpc(etcd.url).call("Put", key=b"b", value=longest + b"x")
+        said = [tool(first[1], "--import", etcd.url)]
+        first[1].call("Put", key=b"a", value=longest)
+        refuses(3, None, first[1].call, "Put", key=b"b", value=longest + b"x")
+        for source in etcd, first[1]:
+            with Group(1) as group:
+                said.append(tool(group[1], "--import", save(source, group)))
+        for text in said:
+            assert re.findall(r'warning: .* "(.)" is too long', text) == ["b"], text
 
 
 def role_beyond_the_limits_changes_nothing():
@@ -263,8 +378,17 @@ def failed_export_leaves_etcd_closed():
         refuses(*CLOSED, Rpc(etcd.url).call, "Range", **ALL)
 
 
+def reset_of_last_call(sent: bytes) -> bytes:
+    """Return RST_STREAM with ENHANCE_YOUR_CALM, for a client of HTTP/2 that has sent this."""
+    at, stream = 24, b""
+    while at < len(sent):
+        stream = max(stream, sent[at + 5:at + 9])
+        at += 9 + int.from_bytes(sent[at:at + 3], "big")
+    return b"\0\0\4\3\0" + stream + b"\0\0\0\x0b"
+
+
 @contextlib.contextmanager
-def before_first_key(etcd, action):
+def before_first_key(etcd, action, resets=False):
     """Give a URL that leads to etcd. Run the action just before the value "marked" gets there."""
     def relay():
         sent = b""
@@ -275,6 +399,8 @@ def before_first_key(etcd, action):
             while data := (ready := select.select([near, far], [], [])[0][0]).recv(65536):
                 if ready is near and b"marked" not in sent and b"marked" in (sent := sent + data):
                     action()
+                    if resets:
+                        near.sendall(reset_of_last_call(sent))
                 (far if ready is near else near).sendall(data)
 
     with socket.create_server(("127.0.0.1", 0)) as listener:
@@ -309,6 +435,60 @@ def export_finds_each_difference_but_lets_leases_end():
                 assert text in said, said
 
 
+def export_of_a_full_store_outlasts_its_leases() -> None:
+    def end_lease() -> None:
+        store.call("LeaseRevoke", ID=7)
+        refuses(11, None, store.call, "Range", key=b"000", revision=revision)
+
+    with etcd_of() as etcd, Group(1) as group:
+        store = group[1]
+        store.call("LeaseGrant", ID=7, TTL=600)
+        # The lease has the rest of the listing's first section.
+        for n in range(200):
+            revision = store.call("Put", key=b"%03d" % n, value=b"marked" * 5000,
+                                  lease=7 * (20 <= n < 150))["header"]["revision"]
+        store.tool("--set", f"quota={used_by(store)}")
+        refuses(8, None, put, store)
+        with before_first_key(etcd, end_lease) as url:
+            assert "exported 70 keys" in tool(store, "--export", url)
+        Rpc(etcd.url).call("LeaseRevoke", ID=7)
+        assert contents(Rpc(etcd.url)) == contents(store)
+
+
+def export_asks_again_for_a_page_that_the_store_gives_up() -> None:
+    with etcd_of() as etcd, Group(1) as group:
+        for n in range(10):
+            group[1].call("Put", key=b"marked%d" % n)
+        reset = threading.Event()
+        with before_first_key(group[1], reset.set, resets=True) as url:
+            assert "exported 10 keys" in tool(group[1], "--export", etcd.url, "--endpoint", url)
+        assert reset.is_set()
+
+
+def import_keeps_to_one_revision() -> None:
+    with etcd_of() as etcd, Group(1) as group:
+        source = Rpc(etcd.url)
+        for n in range(10):
+            source.call("Put", key=b"marked%d" % n)
+        with before_first_key(etcd, lambda: source.call("Compact", revision=put(source))) as url:
+            assert "snapshot save" in tool(group[1], "--import", url, status=2)
+        wanted = contents(source)
+        with before_first_key(etcd, lambda: source.call("DeleteRange", **ALL)) as url:
+            assert "are not imported" in tool(group[1], "--import", url)
+        assert contents(group[1]) == wanted
+
+
+def large_values_after_small_ones_need_little_memory() -> None:
+    limited = "prlimit", f"--data={96 << 20}"
+    with etcd_of() as etcd, Group(1, log_size="64M") as old, Group(1, log_size="64M") as new:
+        for n in range(130):
+            old[1].call("Put", key=b"a%d" % n)
+        for n in range(60):
+            old[1].call("Put", key=b"b%d" % n, value=bytes(1_000_000))
+        assert "exported 190 keys" in output([*limited, *old[1].tool_line("--export", etcd.url)])
+        assert "imported 190 keys" in output([*limited, *new[1].tool_line("--import", etcd.url)])
+
+
 def way_back_of_the_manual_keeps_the_revision_from_falling():
     page = (pathlib.Path(__file__).parents[2] / "Documentation/admin/etcd.rst").read_text()
     saves, bumps, exports = re.findall(r"^    \w# (.*)", page.split("Back to etcd\n==")[1],
@@ -334,8 +514,14 @@ def way_back_of_the_manual_keeps_the_revision_from_falling():
 
 ktap.run([e14_each_file_brings_its_settings_and_short_revisions, e14_long_revisions_stay_long,
           file_of_etcd_is_imported_whole, bad_file_of_etcd_changes_nothing,
+          files_up_to_etcd_3_7_are_imported, raw_database_needs_its_option_and_a_stopped_etcd,
+          skipped_hash_leaves_the_other_checks, packed_file_or_pipe_gets_the_command_that_helps,
+          file_beyond_the_quota_changes_nothing, value_that_no_put_can_write_gets_a_warning,
           role_beyond_the_limits_changes_nothing, u7_empty_password_of_etcd_lets_nobody_in,
           export_copies_all_and_closes_etcd, export_needs_an_empty_etcd,
           export_with_certificates_needs_a_password_for_etcd, failed_export_leaves_etcd_closed,
           export_finds_each_difference_but_lets_leases_end,
+          export_of_a_full_store_outlasts_its_leases, import_keeps_to_one_revision,
+          export_asks_again_for_a_page_that_the_store_gives_up,
+          large_values_after_small_ones_need_little_memory,
           way_back_of_the_manual_keeps_the_revision_from_falling])

@@ -223,8 +223,8 @@ int main(int argc, char **argv)
 		admin_show(&options.to);
 		break;
 	case IMPORT:
-		if (options.file)
-			admin_import_file(options.file, &options.to);
+		if (options.file.path)
+			admin_import_file(&options.file, &options.to);
 		else
 			admin_import(&options.from, &options.to);
 		break;
@@ -232,7 +232,7 @@ int main(int argc, char **argv)
 		admin_export(&options.to, &options.target);
 		break;
 	case CHECK:
-		admin_check(options.file);
+		admin_check(&options.file);
 		break;
 	case RESET_ROOT:
 		admin_reset_root(options.server.group, options.to.password_file);

@@ -19,10 +19,10 @@ static const char usage[] =
 	"       paxos-kv --show [CLIENT]\n"
 	"       paxos-kv --set { quota=SIZE | history=REVISIONS | revisions=short|long } [CLIENT]\n"
 	"       paxos-kv --import URL [SOURCE] [CLIENT]\n"
-	"       paxos-kv --import FILE [CLIENT]\n"
+	"       paxos-kv --import FILE [--skip-hash-check] [CLIENT]\n"
 	"       paxos-kv --drop-import [CLIENT]\n"
 	"       paxos-kv --export URL [TARGET] [CLIENT]\n"
-	"       paxos-kv --check FILE\n"
+	"       paxos-kv --check FILE [--skip-hash-check]\n"
 	"       paxos-kv --reset-root GROUP [--password-file FILE]\n"
 	"\n"
 	"Serve etcd's v3 API from a group, or send a command to a running server.\n"
@@ -53,7 +53,7 @@ enum id {
 	O_TOKEN_TTL, O_TOKEN_IDLE,
 	O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
 	O_USER, O_PASSWORD, O_FROM_USER, O_FROM_PASSWORD,
-	O_TO_CERT, O_TO_KEY, O_TO_CA, O_TO_USER, O_TO_PASSWORD,
+	O_TO_CERT, O_TO_KEY, O_TO_CA, O_TO_USER, O_TO_PASSWORD, O_SKIP_HASH,
 	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_EXPORT, O_RESET_ROOT, O_CHECK,
 	O_HELP, O_VERSION, OPTIONS,
 };
@@ -89,6 +89,7 @@ static const struct {
 	[O_TO_CA] = { "to-ca", true, EXPORT },
 	[O_TO_USER] = { "to-user", true, EXPORT },
 	[O_TO_PASSWORD] = { "to-password-file", true, EXPORT },
+	[O_SKIP_HASH] = { "skip-hash-check", false, IMPORT | CHECK },
 	[O_SET] = { "set", true, SET },
 	[O_SHOW] = { "show", false, SHOW },
 	[O_IMPORT] = { "import", true, IMPORT },
@@ -284,8 +285,9 @@ void options_parse(struct options *o, int argc, char **argv)
 		o->server.group = argv[optind];
 		return parse_server(o, given);
 	}
+	o->file.skips_hash = given[O_SKIP_HASH];
 	if (o->task == CHECK) {
-		o->file = given[O_CHECK];
+		o->file.path = given[O_CHECK];
 		return;
 	}
 	if (o->task == RESET_ROOT) {
@@ -307,10 +309,12 @@ void options_parse(struct options *o, int argc, char **argv)
 		if (strstr(given[O_IMPORT], "://"))
 			url_parse(&o->from.url, "--import", given[O_IMPORT]);
 		else
-			o->file = given[O_IMPORT];
+			o->file.path = given[O_IMPORT];
 		o->from.files = files_of(given, O_FROM_CERT, o->from.url.tls);
 		parse_login(&o->from, given, O_FROM_USER);
-		if (o->file && o->from.user)
+		if (!o->file.path && o->file.skips_hash)
+			die(EXIT_FAILED, "--skip-hash-check needs a file to import from");
+		if (o->file.path && o->from.user)
 			die(EXIT_FAILED, "--from-user needs a URL to import from");
 	}
 }

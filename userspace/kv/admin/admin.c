@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
-#include <sys/stat.h>
 
 #include "client.h"
 #include "store/jump.h"
@@ -16,6 +15,7 @@
 #define SET_PATH	"/paxoskv.Admin/Set"
 #define STEP_BYTES	(256 * KIB)	/* of keys in one entry, unless one key has more */
 #define LONG_REVISION	100000000000000LL	/* the first that has 15 digits */
+#define LONG_NAMED	10		/* keys that get a warning of their own */
 
 static const Kv__ShowResponse *show(struct client *c)
 {
@@ -114,6 +114,21 @@ static void copy_settings(struct client *to, const struct settings *s)
 		say("warning: run \"paxos-kv --set revisions=short\" later: %s", why);
 }
 
+static void check_quota(int64_t needed, int64_t quota)
+{
+	const int64_t with_room = MIN(needed + needed / 4, QUOTA_MAX);
+
+	if (needed > QUOTA_MAX)
+		die(EXIT_REFUSED,
+		    "the file needs %" PRId64 " bytes, and the highest quota is %" PRId64
+		    ": delete keys in the source", needed, QUOTA_MAX);
+	if (needed > quota)
+		die(EXIT_REFUSED,
+		    "the quota is too low: it is %" PRId64 ", and the file needs %" PRId64
+		    " bytes; raise it with \"paxos-kv --set quota=%" PRId64 "M\"",
+		    quota, needed, howmany(with_room, (int64_t)MIB));
+}
+
 void import_begin_file(struct import *i, const struct endpoint *to, int64_t last,
 		       const struct settings *settings)
 {
@@ -123,6 +138,7 @@ void import_begin_file(struct import *i, const struct endpoint *to, int64_t last
 
 	i->to = client_open(to);
 	store = show(i->to);
+	check_quota(i->quota_needed, store->quota);
 	clock = clock_real();
 	last = MAX(last, store->header->revision);
 	wants_short = store->short_revisions || (settings && settings->short_revisions);
@@ -178,6 +194,24 @@ static void send_keys(struct import *i)
 	i->bytes = 0;
 }
 
+void import_warn_if_long(struct import *i, const Kv__KeyValue *kv)
+{
+	Kv__Put put = KV__PUT__INIT;
+	char *name;
+
+	put.key = kv->key;
+	put.value = kv->value;
+	put.lease = kv->lease;
+	if (wire_size(kv__put__get_packed_size(&put)) + ETCD_OVERHEAD <= REQUEST_MAX)
+		return;
+	if (++i->long_values > LONG_NAMED)
+		return;
+	name = quoted(bytes_of(kv->key));
+	say("warning: the value of the key %s is too long to be written again: it has %zu bytes, and a whole request may have 1.5 MiB",
+	    name, kv->value.len);
+	free(name);
+}
+
 void import_add_key(struct import *i, struct bytes encoded)
 {
 	const char *why = NULL;
@@ -196,6 +230,7 @@ void import_add_key(struct import *i, struct bytes encoded)
 	if (why)
 		client_fail(i->to, text_of("cannot import the key %s: %s; delete it in the source",
 					   quoted(bytes_of(kv->key)), why));
+	import_warn_if_long(i, kv);
 	i->kvs[i->n_kvs++] = kv;
 	i->bytes += encoded.length;
 }
@@ -211,6 +246,8 @@ void import_end(struct import *i)
 	send_step(i, &step);
 	printf("imported %" PRId64 " keys and %zu leases at revision %" PRId64 "\n", i->keys,
 	       i->leases, i->revision);
+	if (i->long_values > LONG_NAMED)
+		say("warning: %zu values in all are too long to be written again", i->long_values);
 	if (i->leases)
 		say("the leases begin anew: each has its whole TTL from now");
 	if (i->logins)
@@ -241,6 +278,7 @@ void admin_import(const struct endpoint *from, const struct endpoint *to)
 	const Kv__KeyValue *kv;
 	int64_t latest;
 
+	keys.keeps_revision = true;
 	i.revision = keys.revision;
 	i.keys = keys.count;
 	i.to = client_open(to);
@@ -266,12 +304,9 @@ void admin_import(const struct endpoint *from, const struct endpoint *to)
 static void keep_server_off(const char *path)
 {
 	char *real = realpath(path, NULL);
-	struct stat file;
 
-	if (!real || stat(real, &file))
-		die(EXIT_FAILED, "invalid --import \"%s\": expected a URL or a file: %m", path);
-	if (!S_ISREG(file.st_mode) || !file.st_size)
-		die(EXIT_FAILED, "invalid --import \"%s\": expected a URL or a store.mdb", path);
+	if (!real)
+		die(EXIT_FAILED, "cannot read %s: %m", path);
 	if (!strcmp(strrchr(real, '/'), "/store.mdb") &&
 	    flock(open(dirname(real), O_RDONLY | O_CLOEXEC), LOCK_SH | LOCK_NB) &&
 	    errno == EWOULDBLOCK)
@@ -324,11 +359,18 @@ static void import_store(const char *path, const struct endpoint *to)
 	store_close(s);
 }
 
-void admin_import_file(const char *path, const struct endpoint *to)
+void admin_import_file(const struct source_file *file, const struct endpoint *to)
 {
-	keep_server_off(path);
-	if (is_etcd_file(path))
-		admin_restore_etcd(path, to);
-	else if (!admin_restore(path, to))
-		import_store(path, to);
+	switch (file_identify("--import", file)) {
+	case FILE_OF_ETCD:
+		admin_restore_etcd(file, to);
+		break;
+	case FILE_SAVED:
+		admin_restore(file->path, to);
+		break;
+	case FILE_STORE:
+		keep_server_off(file->path);
+		import_store(file->path, to);
+		break;
+	}
 }

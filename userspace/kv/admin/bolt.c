@@ -59,7 +59,7 @@ static bool meta_is_intact(const uint8_t *meta)
 	return sum == get(meta + META_SUM, 8);
 }
 
-const char *bolt_open(struct bolt *b, struct bytes file)
+const char *bolt_open(struct bolt *b, struct bytes file, bool may_be_torn)
 {
 	const uint8_t *meta = file.data, *second;
 
@@ -70,6 +70,10 @@ const char *bolt_open(struct bolt *b, struct bytes file)
 	if (b->page_size < PAGE_MIN || b->page_size > file.length / 2)
 		return "the size of its pages is not valid";
 	second = meta + b->page_size;
+	if (may_be_torn && !meta_is_intact(meta))
+		meta = second;
+	if (may_be_torn && !meta_is_intact(second))
+		second = meta;
 	if (!meta_is_intact(meta) || !meta_is_intact(second))
 		return "the checksum of its head is wrong";
 	if (get(second + META_TXN, 8) > get(meta + META_TXN, 8))

@@ -13,7 +13,8 @@ struct bolt {
 /* These functions, and the callback, return NULL or the reason why the file is refused. */
 typedef const char *(*bolt_cb)(struct bytes key, struct bytes value, void *data);
 
-const char *bolt_open(struct bolt *b, struct bytes file);
+/* With @may_be_torn, one of the two heads suffices, as it does for bbolt after a power cut. */
+const char *bolt_open(struct bolt *b, struct bytes file, bool may_be_torn);
 /* Calls @each for the records of a bucket, in the order of their keys. */
 const char *bolt_walk(const struct bolt *b, const char *bucket, bolt_cb each, void *data);
 

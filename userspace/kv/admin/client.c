@@ -27,6 +27,8 @@ struct client {
 	struct buffer plain, wire;
 	struct buffer request, response;
 	ProtobufCMessage *decoded;
+	size_t answer_max;	/* bytes; 0 = any */
+	bool too_long;
 	bool ended;
 	int code;		/* -1 = the server has sent none */
 	char message[512];
@@ -72,19 +74,26 @@ static int on_header(nghttp2_session *h2, const nghttp2_frame *frame, const uint
 static int on_data(nghttp2_session *h2, uint8_t flags, int32_t stream, const uint8_t *data,
 		   size_t length, void *client)
 {
+	struct client *c = client;
+
 	(void)h2;
 	(void)flags;
 	(void)stream;
-	buffer_add(&((struct client *)client)->response, data, length);
+	c->too_long |= c->answer_max && c->response.length + length > c->answer_max;
+	if (!c->too_long)
+		buffer_add(&c->response, data, length);
 	return 0;
 }
 
 static int on_close(nghttp2_session *h2, int32_t stream, uint32_t error, void *client)
 {
+	struct client *c = client;
+
 	(void)h2;
 	(void)stream;
-	(void)error;
-	((struct client *)client)->ended = true;
+	/* This is how paxos-kv gives up a long answer of which it has sent a part. */
+	c->too_long |= c->answer_max && error == NGHTTP2_ENHANCE_YOUR_CALM;
+	c->ended = true;
 	return 0;
 }
 
@@ -264,6 +273,7 @@ static void exchange(struct client *c, const char *path, const void *request)
 	wire_pack(&c->request, request);
 	number_put(c->request.data, c->request.length - FRAME_HEAD, FRAME_HEAD);
 	buffer_clear(&c->response);
+	c->too_long = false;
 	c->ended = false;
 	c->code = -1;
 	c->message[0] = '\0';
@@ -272,8 +282,17 @@ static void exchange(struct client *c, const char *path, const void *request)
 		fail(c, EXIT_NOT_KNOWN, "the server takes no more calls");
 	for (send_all(c); !c->ended; send_all(c))
 		receive(c);
+	if (c->too_long) {
+		c->code = CODE_EXHAUSTED;
+		snprintf(c->message, sizeof(c->message), "%s", error_text(ERR_LONG_ANSWER));
+	}
 	if (c->code < 0)
 		fail(c, EXIT_NOT_KNOWN, "the answer is not one of gRPC");
+}
+
+void client_limit_answers(struct client *c, size_t bytes)
+{
+	c->answer_max = bytes;
 }
 
 enum code client_code(const struct client *c)

@@ -22,6 +22,14 @@ struct endpoint {
 	const char *user_option;	/* for advice */
 };
 
+struct source_file {
+	const char *path;		/* NULL = none */
+	bool skips_hash;
+};
+
+/* The last two are of paxos-kv: from "etcdctl snapshot save", and a store.mdb. */
+enum file_kind { FILE_OF_ETCD, FILE_SAVED, FILE_STORE };
+
 struct client;
 
 struct import {
@@ -29,7 +37,9 @@ struct import {
 	uint64_t id;
 	int64_t revision;
 	int64_t keys;
+	int64_t quota_needed;		/* 0 = not known, or the file brings its quota */
 	size_t leases;
+	size_t long_values;		/* that no Put can write again */
 	bool logins;			/* the source has them on */
 	Kv__Grant grants[STEP_LEASES];	/* the leases that are not sent yet */
 	size_t n_grants;
@@ -50,11 +60,14 @@ struct counts {
 	bool logins;
 };
 
-/* All keys of a server at one revision. */
+/* All keys of a server, in their order. */
 struct listing {
 	struct client *client;
-	int64_t revision, count;
+	int64_t revision, count;	/* at its beginning */
+	bool keeps_revision;		/* otherwise each page is of the latest one */
 	int64_t limit;			/* of the next page */
+	struct buffer from;		/* where the next page begins */
+	struct buffer end;		/* of the section; empty = it has all further keys */
 	Kv__RangeResponse *page;
 	size_t next;			/* in @page */
 };
@@ -76,6 +89,8 @@ const char *client_message(const struct client *c);
 bool client_got(const struct client *c, enum error error);
 /* @why is NULL for the server's text. */
 __noreturn void client_fail(const struct client *c, const char *why);
+/* Refuses answers of more than @bytes with ERR_LONG_ANSWER, and does not keep them. 0 = any. */
+void client_limit_answers(struct client *c, size_t bytes);
 /* Returns NULL unless the server has taken a login of this user. */
 const char *client_password(const struct client *c, const char *user);
 /* Likewise, but also if the server has logins off. */
@@ -123,21 +138,24 @@ void compare_accounts(struct client *store, struct client *etcd);
 __noreturn void export_differs(const struct client *etcd, const char *kind, struct bytes name);
 void admin_export(const struct endpoint *from, const struct endpoint *to);
 
+/* file_kind.c */
+/* Ends the process with advice if the value of @option is of no such kind. */
+enum file_kind file_identify(const char *option, const struct source_file *file);
+
 /* from_etcd.c */
-bool is_etcd_file(const char *path);
-void admin_check_etcd(const char *path);
-void admin_restore_etcd(const char *path, const struct endpoint *to);
+void admin_check_etcd(const struct source_file *file);
+void admin_restore_etcd(const struct source_file *file, const struct endpoint *to);
 
 /* restore.c */
 void print_counts(const struct counts *c);
-void admin_check(const char *path);
-/* Returns false, and does nothing, if the file is not from "etcdctl snapshot save". */
-bool admin_restore(const char *path, const struct endpoint *to);
+void admin_check(const struct source_file *file);
+void admin_restore(const char *path, const struct endpoint *to);
 
 /* admin.c */
 /* Begins above the file's revision @last. @settings is NULL if the file has none. */
 void import_begin_file(struct import *i, const struct endpoint *to, int64_t last,
 		       const struct settings *settings);
+void import_warn_if_long(struct import *i, const Kv__KeyValue *kv);
 void send_step(const struct import *i, Kv__Import *step);
 /* All leases come before the first key. */
 void import_add_lease(struct import *i, int64_t id, int64_t ttl);
@@ -146,7 +164,7 @@ void import_end(struct import *i);
 void admin_set(const struct endpoint *to, const Kv__Settings *settings);
 void admin_show(const struct endpoint *to);
 void admin_import(const struct endpoint *from, const struct endpoint *to);
-void admin_import_file(const char *path, const struct endpoint *to);
+void admin_import_file(const struct source_file *file, const struct endpoint *to);
 void admin_drop_import(const struct endpoint *to);
 
 #endif /* KV_CLIENT_H */

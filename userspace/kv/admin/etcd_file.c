@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Reading the file that "etcdctl snapshot save" gets from etcd: its database, and a SHA-256. */
+/* Reading etcd's database. "etcdctl snapshot save" adds a SHA-256, which member/snap/db lacks. */
 #include <sodium.h>
 #include <stdlib.h>
 
@@ -25,13 +25,24 @@ static bool note_revision(struct etcd_file *f, struct bytes b)
 	return true;
 }
 
+static const char *unsupported(struct etcd_file *f, const char *why)
+{
+	f->is_unsupported = true;
+	return why;
+}
+
+/* etcd lists its changes in server/storage/schema: 3.6 adds "storageVersion", and 3.7 nothing. */
 static const char *read_version(struct bytes key, struct bytes value, void *file)
 {
-	(void)file;
-	if ((bytes_are(key, "clusterVersion") || bytes_are(key, "storageVersion")) &&
-	    !bytes_are(value, "3.4.0") && !bytes_are(value, "3.5.0"))
-		return "it is of another release; restore it there, and import from the URL";
-	return NULL;
+	static const char *const known[] = { "3.4.0", "3.5.0", "3.6.0", "3.7.0" };
+	size_t i;
+
+	if (!bytes_are(key, "clusterVersion") && !bytes_are(key, "storageVersion"))
+		return NULL;
+	for (i = 0; i < ARRAY_SIZE(known); i++)
+		if (bytes_are(value, known[i]))
+			return NULL;
+	return unsupported(file, "it is of another release than etcd 3.4 to 3.7; restore it there, and import from the URL");
 }
 
 /* A compaction may have removed the deletion that made the last revision. */
@@ -69,6 +80,7 @@ static const char *read_change(struct bytes key, struct bytes value, void *file)
 	struct etcd_key *k;
 	struct field field;
 	struct node *old;
+	int64_t lease = 0;
 
 	if (key.length - deletes != REVISION_SIZE || !note_revision(f, key))
 		return "a revision is not valid";
@@ -78,6 +90,8 @@ static const char *read_change(struct bytes key, struct bytes value, void *file)
 	while (wire_next(&rest, &field))
 		if (field.id == F_KV_KEY)
 			name = field.bytes;
+		else if (field.id == F_KV_LEASE)
+			lease = (int64_t)field.number;
 	if (rest.length || !name.length ||
 	    (!deletes && !put_is_valid(value, (int64_t)number_get(key.data, 8))))
 		return "a key is not valid";
@@ -88,6 +102,7 @@ static const char *read_change(struct bytes key, struct bytes value, void *file)
 		k = allocate(sizeof(*k));
 		k->name = name;
 		k->encoded = value;
+		k->lease = lease;
 		tree_insert(&f->keys, &name, &k->node);
 	}
 	return NULL;
@@ -125,7 +140,7 @@ static const char *add_account(struct etcd_file *f, struct buffer *list, struct 
 	stored.import = UINT64_MAX;
 	if (!bytes_are(key, a->name) || key.length > NAME_LONGEST ||
 	    !account_fits(&stored, &f->accounts_cost))
-		return BAD_ACCOUNT;
+		return unsupported(f, BAD_ACCOUNT);
 	buffer_add(list, a, sizeof(*a));
 	return NULL;
 }
@@ -148,7 +163,7 @@ static const char *read_role(struct bytes key, struct bytes value, void *file)
 	struct etcd_file *f = file;
 
 	if (!r)
-		return BAD_ACCOUNT;
+		return unsupported(f, BAD_ACCOUNT);
 	role.name = r->name;
 	role.rights = r->rights;
 	role.n_rights = r->n_rights;
@@ -163,11 +178,11 @@ static const char *read_user(struct bytes key, struct bytes value, void *file)
 	size_t i;
 
 	if (!u)
-		return BAD_ACCOUNT;
+		return unsupported(f, BAD_ACCOUNT);
 	for (i = 0; i < u->n_roles; i++)
 		if ((i && strcmp(u->roles[i - 1], u->roles[i]) >= 0) ||
 		    (strcmp(u->roles[i], ROOT) && !find_account(&f->roles, u->roles[i])))
-			return BAD_ACCOUNT;
+			return unsupported(f, BAD_ACCOUNT);
 	user.name = u->name;
 	user.roles = u->roles;
 	user.n_roles = u->n_roles;
@@ -191,6 +206,22 @@ static const char *read_logins(struct bytes key, struct bytes value, void *file)
 	return !f->logins || (root && account_has_role(root, ROOT)) ? NULL : "root is missing";
 }
 
+static bool has_sum(struct bytes bytes)
+{
+	return bytes.length % BACKUP_BLOCK == crypto_hash_sha256_BYTES;
+}
+
+enum etcd_sum etcd_file_check_sum(struct bytes bytes)
+{
+	uint8_t sum[crypto_hash_sha256_BYTES];
+
+	if (!has_sum(bytes))
+		return SUM_MISSING;
+	bytes.length -= sizeof(sum);
+	crypto_hash_sha256(sum, bytes.data, bytes.length);
+	return memcmp(sum, bytes.data + bytes.length, sizeof(sum)) ? SUM_WRONG : SUM_RIGHT;
+}
+
 const char *etcd_file_read(struct etcd_file *f, struct bytes bytes)
 {
 	static const struct {
@@ -201,19 +232,15 @@ const char *etcd_file_read(struct etcd_file *f, struct bytes bytes)
 		{ "lease", read_lease }, { "authRoles", read_role }, { "authUsers", read_user },
 		{ "auth", read_logins },
 	};
-	uint8_t sum[crypto_hash_sha256_BYTES];
+	const bool is_raw = !has_sum(bytes);
 	struct bolt bolt;
 	const char *why;
 	size_t i;
 
 	*f = (struct etcd_file){ .revision = 1, .keys.compare = name_compare };
-	if (bytes.length % BACKUP_BLOCK != sizeof(sum))
-		return "it does not end with the checksum that \"etcdctl snapshot save\" adds";
-	bytes.length -= sizeof(sum);
-	crypto_hash_sha256(sum, bytes.data, bytes.length);
-	if (memcmp(sum, bytes.data + bytes.length, sizeof(sum)))
-		return "its checksum is wrong";
-	why = bolt_open(&bolt, bytes);
+	if (!is_raw)
+		bytes.length -= crypto_hash_sha256_BYTES;
+	why = bolt_open(&bolt, bytes, is_raw);
 	for (i = 0; !why && i < ARRAY_SIZE(buckets); i++)
 		why = bolt_walk(&bolt, buckets[i].name, buckets[i].read, f);
 	return why;

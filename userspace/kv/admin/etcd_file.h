@@ -8,6 +8,7 @@ struct etcd_key {
 	struct node node;
 	struct bytes name;
 	struct bytes encoded;	/* its last KeyValue */
+	int64_t lease;
 };
 
 /* The contents of a file from etcd. The keys point into the file's bytes. */
@@ -18,10 +19,14 @@ struct etcd_file {
 	struct buffer roles, users;	/* each a Kv__Account */
 	uint64_t accounts_cost;
 	bool logins;
+	bool is_unsupported;		/* it is refused, but it may be intact */
 	struct arena arena;
 };
 
-/* Checks all of @bytes. Returns NULL, or why they are refused. Free @f in both cases. */
+enum etcd_sum { SUM_RIGHT, SUM_WRONG, SUM_MISSING };
+
+enum etcd_sum etcd_file_check_sum(struct bytes bytes);
+/* Checks all but the checksum. Returns NULL, or why @bytes are refused. Free @f in both cases. */
 const char *etcd_file_read(struct etcd_file *f, struct bytes bytes);
 void etcd_file_free(struct etcd_file *f);
 

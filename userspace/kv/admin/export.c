@@ -74,6 +74,7 @@ static void send_batch(struct client *etcd, struct batch *b)
 	b->bytes = 0;
 }
 
+/* The pages are of no fixed revision, since a full store compacts whenever a lease ends. */
 static void copy_keys(struct listing *keys, struct client *etcd)
 {
 	struct batch b = { .count = 0 };

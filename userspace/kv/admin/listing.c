@@ -1,55 +1,121 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Reading all keys and leases of a server, which may be etcd. */
+/*
+ * Reading all keys and leases of a server, which may be etcd.
+ *
+ * A Range has no limit in bytes, and etcd makes its whole answer in memory, so a page has few keys.
+ * But each Range also counts all keys up to its end. The pages therefore stay within a section,
+ * whose end comes from a longer Range without values.
+ */
 #include "client.h"
 
-#define PAGE_BYTES	(4 * MIB)	/* at which the pages stop growing */
-#define PAGE_KEYS	4096
+#define RANGE_PATH	"/etcdserverpb.KV/Range"
+#define PAGE_BYTES	MIB		/* at which the pages stop growing */
+#define PAGE_BYTES_MAX	(16 * MIB)	/* a longer page is asked for again, with fewer keys */
+#define PAGE_KEYS_MIN	4
+#define PAGE_KEYS_MAX	128
+#define SECTION_PAGES	32
 
-static const Kv__RangeResponse *read_from(struct client *c, Kv__Range *r, struct bytes key)
+/* A zero byte is the first key, and as the end of a range it stands for none. */
+static ProtobufCBinaryData bound_of(const struct buffer *key)
 {
-	r->key = (struct ProtobufCBinaryData){ key.length, (uint8_t *)key.data };
-	r->range_end = (struct ProtobufCBinaryData){ 1, (uint8_t *)"" };
-	return client_call(c, "/etcdserverpb.KV/Range", r, &kv__range_response__descriptor);
+	if (!key->length)
+		return (struct ProtobufCBinaryData){ 1, (uint8_t *)"" };
+	return (struct ProtobufCBinaryData){ key->length, key->data };
+}
+
+static Kv__Range range_of(const struct listing *l, int64_t limit)
+{
+	Kv__Range range = KV__RANGE__INIT;
+
+	range.key = bound_of(&l->from);
+	range.range_end = bound_of(&l->end);
+	range.revision = l->keeps_revision ? l->revision : 0;
+	range.limit = limit;
+	return range;
 }
 
 struct listing listing_begin(struct client *c)
 {
-	Kv__Range count = KV__RANGE__INIT;
+	struct listing l = { c, .limit = PAGE_KEYS_MIN };
+	Kv__Range count = range_of(&l, 0);
 	const Kv__RangeResponse *r;
 
 	count.count_only = true;
-	r = read_from(c, &count, (struct bytes){ (const uint8_t *)"", 1 });
-	return (struct listing){ c, r->header->revision, r->count, .limit = 16 };
+	r = client_call(c, RANGE_PATH, &count, &kv__range_response__descriptor);
+	l.revision = r->header->revision;
+	l.count = r->count;
+	return l;
+}
+
+static const Kv__RangeResponse *read_range(const struct listing *l, Kv__Range range)
+{
+	struct client *c = l->client;
+	const Kv__RangeResponse *r;
+
+	for (;;) {
+		client_limit_answers(c, range.limit > 1 ? PAGE_BYTES_MAX : 0);
+		r = client_try(c, RANGE_PATH, &range, &kv__range_response__descriptor);
+		client_limit_answers(c, 0);
+		if (r && r->more && !r->n_kvs)
+			client_fail(c, "the answer is malformed");
+		if (r)
+			return r;
+		if (client_got(c, ERR_COMPACTED) && l->keeps_revision)
+			client_fail(c, "it has compacted the revision meanwhile: stop its clients, or import a file from \"etcdctl snapshot save\"");
+		/* A compaction can also overtake a long answer of the latest revision. */
+		if (range.limit == 1 ||
+		    (!client_got(c, ERR_LONG_ANSWER) && !client_got(c, ERR_COMPACTED)))
+			client_fail(c, NULL);
+		range.limit = MAX(range.limit / 16, 1);
+	}
+}
+
+static void set_after_last(struct buffer *key, const Kv__RangeResponse *r)
+{
+	buffer_set(key, bytes_of(r->kvs[r->n_kvs - 1]->key));
+	buffer_add(key, "", 1);
+}
+
+static void begin_section(struct listing *l)
+{
+	const Kv__RangeResponse *names;
+	Kv__Range range;
+
+	buffer_free(&l->from);
+	l->from = l->end;
+	l->end = (struct buffer){ NULL };
+	range = range_of(l, SECTION_PAGES * l->limit);
+	range.keys_only = true;
+	names = read_range(l, range);
+	if (names->more)
+		set_after_last(&l->end, names);
 }
 
 static void read_page(struct listing *l)
 {
-	Kv__Range range = KV__RANGE__INIT;
-	struct buffer key = { NULL };
+	size_t fitting;
 
-	if (l->page)
-		buffer_set(&key, bytes_of(l->page->kvs[l->next - 1]->key));
-	buffer_add(&key, "", 1);
+	if (l->page && l->page->more)
+		set_after_last(&l->from, l->page);
+	else
+		begin_section(l);
 	response_free(l->page);
-	range.limit = l->limit;
-	range.revision = l->revision;
-	read_from(l->client, &range, buffer_bytes(&key));
+	read_range(l, range_of(l, l->limit));
 	l->page = client_keep(l->client);
 	l->next = 0;
-	if (kv__range_response__get_packed_size(l->page) < PAGE_BYTES)
-		l->limit = MIN(l->limit * 2, PAGE_KEYS);
-	else
-		l->limit = MAX(l->limit / 4, 4);
-	buffer_free(&key);
+	fitting = l->page->n_kvs * PAGE_BYTES / kv__range_response__get_packed_size(l->page);
+	l->limit = (int64_t)MAX(MIN(fitting, PAGE_KEYS_MAX), PAGE_KEYS_MIN);
 }
 
 const Kv__KeyValue *listing_next(struct listing *l)
 {
-	if (!l->page || (l->next == l->page->n_kvs && l->page->more))
+	/* A page is empty if the remaining keys of its section have ended. */
+	while (!l->page || (l->next == l->page->n_kvs && (l->page->more || l->end.length)))
 		read_page(l);
 	if (l->next < l->page->n_kvs)
 		return l->page->kvs[l->next++];
 	response_free(l->page);
+	buffer_free(&l->from);
 	return NULL;
 }
 

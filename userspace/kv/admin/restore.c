@@ -37,19 +37,15 @@ static const uint8_t *take(struct reader *r, size_t length)
 	return to;
 }
 
-/* Returns false if the file is of another kind. */
-static bool reader_open(struct reader *r, const char *path)
+static void reader_open(struct reader *r, const char *path)
 {
 	uint8_t head[BACKUP_AT_QUOTA] = { 0 };
 
 	*r = (struct reader){ path, fopen(path, "re") };
 	if (!r->file || (!fread(head, sizeof(head), 1, r->file) && ferror(r->file)))
 		die(EXIT_FAILED, "cannot read %s: %m", path);
-	if (memcmp(head, BACKUP_MAGIC, BACKUP_AT_VERSION))
-		return false;
 	if (number_get(head + BACKUP_AT_VERSION, 4) > BACKUP_VERSION)
 		die(EXIT_FAILED, "%s is of a later release: upgrade paxos-kv", path);
-	return true;
 }
 
 static void reader_close(struct reader *r)
@@ -147,14 +143,18 @@ void print_counts(const struct counts *c)
 	printf("users %zu\nroles %zu\nlogins %s\n", c->users, c->roles, c->logins ? "on" : "off");
 }
 
-void admin_check(const char *path)
+void admin_check(const struct source_file *file)
 {
+	const enum file_kind kind = file_identify("--check", file);
 	struct reader r;
 
-	if (is_etcd_file(path))
-		return admin_check_etcd(path);
-	if (!reader_open(&r, path))
-		die(EXIT_FAILED, "%s is no file from \"etcdctl snapshot save\"", path);
+	if (kind == FILE_OF_ETCD)
+		return admin_check_etcd(file);
+	if (kind == FILE_STORE)
+		die(EXIT_FAILED,
+		    "%s is no file from \"etcdctl snapshot save\": only --import checks a store.mdb",
+		    file->path);
+	reader_open(&r, file->path);
 	read_all(&r, count_step, &r);
 	print_counts(&r.has);
 	printf("quota %" PRId64 "\nhistory %" PRId64 "\n", r.set.quota, r.set.history);
@@ -165,6 +165,10 @@ void admin_check(const char *path)
 
 static void load_step(Kv__Import *step, void *import)
 {
+	size_t n;
+
+	for (n = 0; n < step->n_kvs; n++)
+		import_warn_if_long(import, step->kvs[n]);
 	if (step->n_users + step->n_roles == 1)
 		import_account(step, import);
 	else
@@ -172,21 +176,18 @@ static void load_step(Kv__Import *step, void *import)
 }
 
 /* The file is read twice, so that a damaged one leaves the store as it is. */
-bool admin_restore(const char *path, const struct endpoint *to)
+void admin_restore(const char *path, const struct endpoint *to)
 {
 	struct import i = { .id = random_id() };
 	struct reader r;
-	const bool is_backup = reader_open(&r, path);
 
-	if (is_backup) {
-		read_all(&r, count_step, &r);
-		i.keys = r.has.keys;
-		i.leases = r.has.leases;
-		i.logins = r.has.logins;
-		import_begin_file(&i, to, r.has.revision, &r.set);
-		read_all(&r, load_step, &i);
-		import_end(&i);
-	}
+	reader_open(&r, path);
+	read_all(&r, count_step, &r);
+	i.keys = r.has.keys;
+	i.leases = r.has.leases;
+	i.logins = r.has.logins;
+	import_begin_file(&i, to, r.has.revision, &r.set);
+	read_all(&r, load_step, &i);
+	import_end(&i);
 	reader_close(&r);
-	return is_backup;
 }

@@ -13,7 +13,6 @@
 #define VALUE_MAX	(PAXOS_VALUE_MAX - sizeof(TOPIC))
 #define PIECE_MAX	(VALUE_MAX - VALUE_HEAD - PIECE_HEAD)
 #define FLYING_BYTES	(1536 * KIB)	/* with more in the handle, a queue waits */
-#define ETCD_OVERHEAD	13	/* bytes that etcd adds to a request before it checks the size */
 
 struct command {
 	TAILQ_ENTRY(command) link;

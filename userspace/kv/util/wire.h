@@ -12,6 +12,7 @@
 
 #define REQUEST_MAX	(1536 * KIB)	/* bytes of a request that changes the store */
 #define MESSAGE_MAX	(2 * MIB)	/* bytes of any message from a client */
+#define ETCD_OVERHEAD	13	/* bytes that etcd adds to a request before it checks the size */
 
 /* The numbers of the fields that are written or read without protobuf-c, as in api.proto. */
 enum {
