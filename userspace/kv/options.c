@@ -101,6 +101,16 @@ static const struct {
 	[O_VERSION] = { "version" },
 };
 
+/* A release has taken these, and later options would make them ambiguous. */
+static const struct {
+	const char *name;
+	enum id id;
+} abbreviations[] = {
+	{ "e", O_ENDPOINT }, { "p", O_PROGRESS },
+	{ "t", O_TOKEN_TTL }, { "to", O_TOKEN_TTL }, { "tok", O_TOKEN_TTL },
+	{ "toke", O_TOKEN_TTL }, { "token", O_TOKEN_TTL }, { "token-", O_TOKEN_TTL },
+};
+
 static int64_t number_of(const char *name, const char *text, int64_t min, int64_t max, bool size)
 {
 	static const char units[] = "KMG";
@@ -147,11 +157,16 @@ static void parse_setting(Kv__Settings *s, const char *text)
 /* Sets @given to the value of each option, or to "" if it has none. */
 static void read_options(struct options *o, const char **given, int argc, char **argv)
 {
-	struct option list[OPTIONS + 1] = { { NULL } };
+	struct option list[OPTIONS + ARRAY_SIZE(abbreviations) + 1] = { { NULL } };
+	size_t i;
 	int id;
 
 	for (id = 0; id < OPTIONS; id++)
 		list[id] = (struct option){ known[id].name, known[id].has_value, NULL, id };
+	for (i = 0; i < ARRAY_SIZE(abbreviations); i++) {
+		list[OPTIONS + i] = list[abbreviations[i].id];
+		list[OPTIONS + i].name = abbreviations[i].name;
+	}
 	opterr = 0;
 	while ((id = getopt_long(argc, argv, ":", list, NULL)) >= 0) {
 		if (id >= OPTIONS)
