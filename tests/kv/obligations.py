@@ -3,6 +3,7 @@
 
 import collections
 import concurrent.futures
+import errno
 import json
 import os
 import pathlib
@@ -734,7 +735,7 @@ def e17_no_put_waits_for_a_flush_until_too_much_is_unflushed():
         assert server.call("Status")["raftIndex"] > applied
 
 
-def e17_full_disk_stops_one_server_and_changes_no_answer():
+def e17_full_disk_ends_no_server_and_changes_no_answer():
     with Group() as group:
         server = group[3]
         server.stop()
@@ -743,12 +744,36 @@ def e17_full_disk_stops_one_server_and_changes_no_answer():
             server.start()
             for i in range(20):
                 group[1].call("Put", key=b"%d" % i, value=os.urandom(100_000))
-            assert server.process.wait(60) == 1 and re.search("No space|full", server.said())
+            wait_for(lambda: "No space" in server.said())
+            assert len(agree(group)) == 20
             subprocess.run(["mount", "-o", "remount,size=64M", server.data], check=True)
-            server.start()
+            wait_for(lambda: server.is_ready("/health"))
             assert len(agree(group)) == 20
         finally:
             subprocess.run(["umount", "--lazy", server.data], check=True)
+
+
+def e17_only_a_lack_before_the_flush_is_tried_again():
+    with Group(1) as group:
+        server, home = group[1], group[1].data.parent
+        faulty = [*preload(home, "faults.c"), f"FAULTS={home}",
+                  "ASAN_OPTIONS=verify_asan_link_order=0"]
+        cases = (("write", errno.ENOSPC, 0), ("write", errno.EDQUOT, 0), ("write", errno.EIO, 1),
+                 ("flush", errno.ENOSPC, 1), ("flush", errno.EIO, 1))
+        server.stop()
+        for number, (call, error, status) in enumerate(cases):
+            server.launch(prefix=faulty)
+            wait_for(server.is_ready)
+            last = server.call("Put", key=b"a")["header"]["revision"]
+            server.call("Compact", revision=last, physical=True)
+            home.joinpath(call).symlink_to(str(error))
+            server.call("Txn", success=[
+                {"request_put": {"key": b"%d/%d" % (number, i), "value": bytes(300)}}
+                for i in range(100)])
+            server.process.terminate()
+            assert server.process.wait(60) == status and not home.joinpath(call).is_symlink()
+        server.start()
+        assert len(agree(group)) == 501 and "rebuilding" not in server.said()
 
 
 ktap.run([function for name, function in list(globals().items())

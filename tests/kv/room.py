@@ -18,8 +18,8 @@ STORED = pathlib.Path(__file__).parents[1] / "selftests/data/stored-compacting-1
 
 
 @contextlib.contextmanager
-def own_disks(nodes=1):
-    with Group(nodes, log_size="128M", start=False) as group, contextlib.ExitStack() as undo:
+def own_disks(nodes=1, log_size="128M"):
+    with Group(nodes, log_size=log_size, start=False) as group, contextlib.ExitStack() as undo:
         for server in group.servers:
             server.data.mkdir()
             subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1G", "none", server.data],
@@ -31,6 +31,12 @@ def own_disks(nodes=1):
 
 def resize(server, length):
     subprocess.run(["mount", "-o", f"remount,size={int(length)}", server.data], check=True)
+
+
+def use_up(server):
+    with contextlib.suppress(OSError), open(server.data / "other", "ab", 0) as file:
+        while True:
+            file.write(bytes(MIB))
 
 
 def size(server):
@@ -149,12 +155,7 @@ def stored_file_of_an_unfinished_compaction_opens():
             [(name(number), b"new" if number < 10 else b"old") for number in range(50)]
 
 
-def full_disk_refuses_a_defragment_and_a_start_with_a_message():
-    def use_up():
-        with contextlib.suppress(OSError), open(server.data / "other", "ab", 0) as file:
-            while True:
-                file.write(bytes(MIB))
-
+def full_disk_refuses_a_defragment_and_delays_a_start():
     with own_disks() as group:
         server = group[1]
         fill(server, 2000, 1000)
@@ -166,16 +167,16 @@ def full_disk_refuses_a_defragment_and_a_start_with_a_message():
         compact(server)
         finish(server)
         resize(server, 8 * MIB)
-        use_up()
+        use_up(server)
         assert "No space left" in refuses(8, None, server.call, "Defragment").text
         server.call("Put", key=b"a", value=b"kept")
         server.stop()
-        use_up()
+        use_up(server)
         server.launch()
-        assert server.process.wait(60) == 1 and "No space left" in server.said()
-        assert sorted(os.listdir(server.data)) == ["other", "store.mdb"]
+        wait_for(lambda: "No space left" in server.said())
+        wait_for(lambda: sorted(os.listdir(server.data)) == ["other", "store.mdb"])
         resize(server, 9 * MIB)
-        server.start()
+        wait_for(server.is_ready)
         assert server.call("Range", key=b"a")["kvs"][0]["value"] == b"kept"
 
 
@@ -258,7 +259,7 @@ if __name__ == "__main__":
               compaction_goes_on_after_a_crash_and_before_a_defragment,
               defragment_behind_a_compaction_outlasts_its_call,
               stored_file_of_an_unfinished_compaction_opens,
-              full_disk_refuses_a_defragment_and_a_start_with_a_message,
+              full_disk_refuses_a_defragment_and_delays_a_start,
               slow_watch_keeps_no_values_of_other_keys,
               slow_watch_of_all_keys_takes_disk_until_that_is_short,
               answer_that_takes_no_more_disk_keeps_its_values,

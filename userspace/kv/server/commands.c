@@ -206,6 +206,7 @@ void command_applied(void *command, enum error error)
 	struct command *c = command;
 
 	c->applied = true;
+	server.is_refused = false;
 	c->queue->moved_at = server.now;
 	if (c->then)
 		c->then(c->call, error, c->data);
@@ -220,6 +221,7 @@ void command_applied(void *command, enum error error)
 static void pause_after(const struct command *c, const char *why)
 {
 	group_complain(why);
+	server.is_refused = true;
 	c->queue->paused = true;
 }
 

@@ -16,13 +16,25 @@
 #define LOOK_LAST	(SECOND / 25)
 #define JOURNAL_TIME	(3 * SECOND)	/* for which commit_now() waits */
 #define PURGE_TIME	(20 * SECOND)	/* for which a compaction may delay a stop */
+/* The pause after all attempts have lacked room. They fill the disk for a moment. */
+#define RETRY_SOON	(SECOND / 2)	/* if there is more room, or a new compaction */
+#define RETRY_LATE	(5 * SECOND)	/* otherwise; the room does not show a user's quota */
 
 static enum { IDLE, WAITING, WRITING } stage;
 static struct position sealed;
+static int64_t sealed_compacted;
 static struct source timer;	/* expires for the next look, and when the thread is done */
 static uint64_t look;
 static uint64_t write_time;
 static pthread_t thread;
+static bool is_written;
+
+/* At the last attempt that has lacked room. */
+static struct {
+	uint64_t time;
+	uint64_t room;
+	int64_t compacted;
+} failure;
 
 /* 0 stops the timer. Each call drops an earlier expiry. */
 static void wake_after(uint64_t time)
@@ -36,9 +48,10 @@ static void *write_sealed(void *unused)
 {
 	const uint64_t began = clock_now();
 
-	files_write();
+	is_written = files_write();
 	write_time = clock_now() - began;
-	files_pack();
+	if (is_written)
+		files_pack();
 	wake_after(1);
 	return unused;
 }
@@ -66,13 +79,39 @@ static bool try_writing(void)
 	return true;
 }
 
+static void settle(void)
+{
+	const struct store *s = server.store;
+
+	if (is_written) {
+		histogram_add(&server.counts.commits, write_time);
+		files_settle(sealed);
+		server.counts.purges += disk_has_purged(s->disk);
+		return;
+	}
+	files_settle_unwritten();
+	failure.time = clock_now();
+	failure.room = disk_room(s->disk);
+	failure.compacted = sealed_compacted;
+}
+
+static bool waits_for_room(void)
+{
+	const struct store *s = server.store;
+
+	if (!disk_lack(s->disk) || disk_is_midway(s->disk))
+		return false;
+	if (server.now < failure.time + RETRY_SOON)
+		return true;
+	return server.now < failure.time + RETRY_LATE && s->state.compacted == failure.compacted &&
+	       disk_room(s->disk) <= failure.room;
+}
+
 void commit_end(void)
 {
 	if (stage == WRITING) {
 		pthread_join(thread, NULL);
-		histogram_add(&server.counts.commits, write_time);
-		files_settle(sealed);
-		server.counts.purges += !disk_is_purging(server.store->disk);
+		settle();
 		files_report();
 	}
 	if (stage != IDLE)
@@ -105,6 +144,8 @@ static bool file_lacks(struct position at)
 
 static bool file_needs_work(void)
 {
+	if (disk_is_midway(server.store->disk) || disk_lack(server.store->disk))
+		return true;
 	return files_are_packing() || (server.serving && store_can_purge(server.store));
 }
 
@@ -112,7 +153,11 @@ bool commit_is_urgent(void)
 {
 	const struct store *s = server.store;
 
-	return stage == IDLE && server.serving &&
+	if (stage != IDLE)
+		return false;
+	if (disk_is_midway(s->disk) || (server.awaits_purge && !disk_is_frozen(s->disk)))
+		return true;
+	return server.serving &&
 	       (files_are_packing() || (disk_is_purging(s->disk) && store_can_purge(s)));
 }
 
@@ -120,13 +165,16 @@ bool commit_begin(struct position at)
 {
 	if (stage != IDLE || !(file_lacks(at) || (at.instance && file_needs_work())))
 		return false;
+	if (waits_for_room())
+		return false;
 	if (!timer.ready) {
 		timer.fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
 		timer.ready = timer_ready;
 		loop_watch(&timer, EPOLLIN);
 	}
 	store_seal(server.store, at);
-	sealed = at;
+	sealed = disk_narrow(server.store->disk);
+	sealed_compacted = server.store->state.compacted;
 	stage = WAITING;
 	look = LOOK_FIRST;
 	wake_after(look);
@@ -138,10 +186,17 @@ void commit_now(struct position at)
 	const uint64_t end = clock_now() + JOURNAL_TIME;
 
 	commit_end();
-	commit_begin(at);
-	while (stage == WAITING && try_writing() && stage == WAITING && clock_now() < end)
-		usleep((useconds_t)look);
-	commit_end();
+	failure.time = 0;
+	while (commit_begin(at)) {
+		bool has_begun;
+
+		while (try_writing() && stage == WAITING && clock_now() < end)
+			usleep((useconds_t)look);
+		has_begun = stage == WRITING;
+		commit_end();
+		if (!has_begun || !disk_is_midway(server.store->disk) || clock_now() >= end)
+			return;
+	}
 }
 
 /* These commits need no journal, because the position stays. */
@@ -156,8 +211,10 @@ void commit_purge(struct position at)
 	holds_drop(s);
 	while (at.instance == file.instance && store_can_purge(s) && clock_now() < end) {
 		store_seal(s, file);
-		disk_write(s->disk);
+		is_written = disk_write(s->disk);
 		disk_settle(s->disk);
+		if (!is_written && !disk_is_midway(s->disk))
+			break;
 	}
 	if (disk_is_marked(s->disk))
 		say("the next start finishes a compaction; until then, releases before 0.5 refuse the store");

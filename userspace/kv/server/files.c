@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "server.h"
+#include "store/lack.h"
 #include "store/pack.h"
 
 #define REWRITE_PAUSE	(5 * SECOND)	/* between two attempts to write a deleted file */
@@ -31,6 +32,7 @@ static struct position committed;	/* instance 0 = the store is in NEW */
 static bool keep;			/* STORE may have keys that its successor lacks */
 static struct stat own;			/* the file that was last opened or installed as STORE */
 static enum presence presence;
+static int open_lack;			/* why there is no store of this log, 0 = there is one */
 
 /* Defragment. A commit's thread uses @copy and reads @stage, which change only between commits. */
 static struct {
@@ -45,6 +47,7 @@ struct reading {
 	FILE *snapshot;
 	struct position at;
 	struct store *store;	/* NULL = the source is not valid */
+	int lack;		/* or, unless this is 0, there is no room */
 };
 
 static char *directory_path(void)
@@ -63,6 +66,7 @@ static void flush_directory(int fd)
 		die(EXIT_FAILED, "cannot flush the directory of %s: %m", paths[STORE]);
 }
 
+/* Sets open_lack if it has no room. */
 static void make_directory(char *path)
 {
 	char *slash = strrchr(path, '/');
@@ -77,10 +81,15 @@ static void make_directory(char *path)
 	parent = open(!slash ? "." : slash == path ? "/" : path, O_RDONLY | O_CLOEXEC);
 	if (slash)
 		*slash = '/';
-	if (mkdir(path, 0700) && errno != EEXIST)
-		die(EXIT_FAILED, "cannot create %s: %m; see --data", path);
-	flush_directory(parent);
-	close(parent);
+	if (!open_lack && mkdir(path, 0700) && errno != EEXIST) {
+		if (!is_lack(errno))
+			die(EXIT_FAILED, "cannot create %s: %m; see --data", path);
+		open_lack = errno;
+	}
+	if (!open_lack)
+		flush_directory(parent);
+	if (parent >= 0)
+		close(parent);
 }
 
 /* Another error than these two does not show that the name is gone. */
@@ -134,7 +143,13 @@ static struct disk *open_empty(const char *path)
 
 void files_start_anew(void)
 {
-	take_store(store_open(open_empty(paths[NEW])));
+	struct disk *d = open_empty(paths[NEW]);
+
+	open_lack = d ? 0 : errno;
+	if (d)
+		take_store(store_open(d));
+	else
+		unlink(paths[NEW]);
 	committed = (struct position){ 0 };
 	keep = true;
 }
@@ -170,9 +185,13 @@ static bool take_store_from(void *(*read)(void *reading), struct reading *r)
 static void *read_file(void *reading)
 {
 	struct reading *r = reading;
+	struct disk *d = server.store ? disk_reopen(server.store->disk, &r->at) :
+					disk_open(paths[STORE], &r->at);
 
-	r->store = store_open(server.store ? disk_reopen(server.store->disk, &r->at) :
-					     disk_open(paths[STORE], &r->at));
+	if (d)
+		r->store = store_open(d);
+	else
+		r->lack = errno;
 	return NULL;
 }
 
@@ -187,49 +206,100 @@ void files_rewind(void)
 		files_start_anew();
 }
 
-void files_open(void)
+static void close_directory(void)
+{
+	size_t i;
+
+	if (directory >= 0)
+		close(directory);
+	directory = -1;
+	for (i = 0; i < FILES; i++) {
+		free(paths[i]);
+		paths[i] = NULL;
+	}
+}
+
+/* Each attempt begins with the path, where the operator may have mounted a larger disk. */
+static void open_directory(void)
 {
 	char *path = directory_path();
 
+	close_directory();
+	paths[DIRECTORY] = path;
 	paths[STORE] = text_of("%s/store.mdb", path);
 	paths[NEW] = text_of("%s.new", paths[STORE]);
 	paths[LOADED] = text_of("%s.loaded", paths[STORE]);
 	paths[PACKED] = text_of("%s.packed", paths[STORE]);
 	paths[OLD] = text_of("%s.old", paths[STORE]);
 	make_directory(path);
+	if (open_lack)
+		return;
 	directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (directory < 0)
 		die(EXIT_FAILED, "cannot open %s: %m; see --data", path);
 	if (flock(directory, LOCK_EX | LOCK_NB))
 		die(EXIT_FAILED, "cannot lock %s: %s", path,
 		    errno == EWOULDBLOCK ? "another paxos-kv uses it" : strerror(errno));
-	paths[DIRECTORY] = path;
 	load_set_directory(directory, path);
 	unlink(paths[LOADED]);
 	unlink(paths[PACKED]);
+}
+
+static void open_store(void)
+{
+	struct reading r = { 0 };
+
+	open_lack = 0;
+	open_directory();
+	if (open_lack)
+		return;
+	unlink(paths[NEW]);
 	if (stat(paths[STORE], &own) && errno == ENOENT)
 		return files_start_anew();
-	if (take_store_from(read_sound_file, &(struct reading){ 0 }))
+	/* The check of the file takes too long to be repeated in vain. */
+	open_lack = disk_lack_to_open(paths[STORE]);
+	if (open_lack || take_store_from(read_sound_file, &r))
+		return;
+	open_lack = r.lack;
+	if (open_lack)
 		return;
 	say("rebuilding %s from the log or from a member", paths[STORE]);
 	files_start_anew();
 }
 
+bool files_open(void)
+{
+	if (!server.store)
+		open_store();
+	else if (open_lack)
+		files_start_anew();
+	return !open_lack;
+}
+
+const char *files_lack(void)
+{
+	const int lack = open_lack || !server.store ? open_lack : disk_lack(server.store->disk);
+	static char text[PAXOSNL_REPORT_MAX];
+
+	if (!lack)
+		return NULL;
+	snprintf(text, sizeof(text), "the disk is full, with no room for the store in %.130s: %s",
+		 paths[DIRECTORY], strerror(lack));
+	return text;
+}
+
 void files_close(void)
 {
-	size_t i;
-
+	open_lack = 0;
 	if (!server.store)
-		return;
+		return close_directory();
 	drop_copy();
 	packing.wanted = packing.ended;
 	store_close(server.store);
 	server.store = NULL;
 	expiry_restart();
 	unlink(paths[NEW]);
-	close(directory);
-	for (i = 0; i < FILES; i++)
-		free(paths[i]);
+	close_directory();
 }
 
 struct position files_position(void)
@@ -318,11 +388,13 @@ static void install(const char *path)
 	flush_directory(directory);
 }
 
-void files_write(void)
+bool files_write(void)
 {
-	disk_write(server.store->disk);
+	if (!disk_write(server.store->disk))
+		return false;
 	if (!committed.instance)
 		install(paths[NEW]);
+	return true;
 }
 
 uint64_t files_want_pack(void)
@@ -388,6 +460,23 @@ void files_settle(struct position at)
 	committed = at;
 }
 
+/* A copy gives its room to the next attempt, and none begins if that has been the last. */
+void files_settle_unwritten(void)
+{
+	struct disk *d = server.store->disk;
+
+	disk_settle(d);
+	if (packing.stage == COPYING)
+		packing.copy.failure = ENOSPC;
+	if (packing.stage != RESTING) {
+		pack_close(&packing.copy);
+		settle_pack();
+	} else if (files_are_packing() && !disk_is_midway(d)) {
+		packing.failure = disk_lack(d);
+		packing.ended = packing.wanted;
+	}
+}
+
 /* A deleted file ends with the process. Copying its last commit needs neither node nor journal. */
 void files_rescue(void)
 {
@@ -414,28 +503,50 @@ static bool is_lost_by(const struct store *s)
 	       (s->state.cluster != old->cluster || s->state.revision < old->revision);
 }
 
-static void *read_snapshot(void *reading)
+/* Builds and flushes the store in LOADED, or says why it cannot. */
+static const char *build_loaded(struct reading *r)
 {
 	struct disk *d = open_empty(paths[LOADED]);
-	struct reading *r = reading;
 	const char *why;
 
+	if (!d) {
+		r->lack = errno;
+		return strerror(r->lack);
+	}
 	disk_watch(d, load_note_record);
 	why = disk_load(d, r->snapshot);
-	if (why)
+	if (why) {
+		r->lack = disk_lack(d);
 		disk_close(d);
-	else
-		r->store = store_open(d);
-	if (!r->store) {
-		say("cannot load the snapshot: %s", why ? : "its records are not valid");
+		return why;
+	}
+	r->store = store_open(d);
+	if (!r->store)
+		return "its records are not valid";
+	disk_watch(d, NULL);
+	store_seal(r->store, r->at);
+	if (disk_write(d))
+		return NULL;
+	store_close(r->store);
+	r->store = NULL;
+	r->lack = ENOSPC;
+	return strerror(r->lack);
+}
+
+static void *read_snapshot(void *reading)
+{
+	struct reading *r = reading;
+	const char *why = build_loaded(r);
+
+	if (r->lack)
+		load_note_lack();
+	if (why) {
+		say("cannot load the snapshot: %s", why);
 		unlink(paths[LOADED]);
 		return NULL;
 	}
-	disk_watch(d, NULL);
 	keep |= is_lost_by(r->store);
 	unlink(paths[NEW]);
-	store_seal(r->store, r->at);
-	disk_write(d);
 	keep |= disk_is_overwritten(server.store->disk);
 	install(paths[LOADED]);
 	return NULL;

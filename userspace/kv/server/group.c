@@ -10,8 +10,11 @@
 #define COMMIT_BYTES	(16 * MIB)
 #define UNFLUSHED_MAX	(64 * MIB)
 #define REOPEN_PAUSE	(SECOND / 2)
+#define CALM_TIME	SECOND	/* without a complaint, after which the server has recovered */
+#define UNFLUSHED	"too many changes are not flushed: check the disks of store and journal"
 
 static struct source source;
+static struct paxosnl_log *waiting;	/* reports health while the store has no room to open */
 static bool readable;
 static struct position position;	/* of the store in memory */
 static struct frozen *frozen;
@@ -82,7 +85,7 @@ static void bound_unflushed(void)
 	server.has_work = true;
 	paxosnl_log_pause(server.log, server.paused);
 	if (server.paused)
-		group_complain(group_trouble());
+		group_complain(UNFLUSHED);
 }
 
 static int apply(const struct paxosnl_entry *entry, void *data)
@@ -91,6 +94,7 @@ static int apply(const struct paxosnl_entry *entry, void *data)
 		entry->instance, entry->client, .bytes = { entry->value, entry->length },
 	};
 	void *command = paxosnl_log_request(server.log);
+	const int64_t compacted = server.store->state.compacted;
 	enum error error;
 
 	(void)data;
@@ -104,6 +108,8 @@ static int apply(const struct paxosnl_entry *entry, void *data)
 		window_share();
 	if (command)
 		command_applied(command, error);
+	if (server.store->state.compacted != compacted && (room_shortage() || files_lack()))
+		store_add_stop(server.store, position);
 	return 0;
 }
 
@@ -156,6 +162,39 @@ static void source_ready(struct source *s, uint32_t events)
 	readable = true;
 }
 
+static enum paxosnl_status open_handle(void)
+{
+	enum paxosnl_status status = PAXOSNL_OK;
+
+	server.log = waiting;
+	waiting = NULL;
+	if (!server.log)
+		status = paxosnl_log_open(&server.log, server.options.group);
+	server.info.size = sizeof(server.info);
+	return status ? : paxosnl_log_info(server.log, &server.info);
+}
+
+static bool open_store(void)
+{
+	const bool had_store = server.store;
+
+	report_health("the server opens its store", false);
+	if (!files_open())
+		return false;
+	if (!had_store)
+		position = files_position();
+	return true;
+}
+
+static void wait_for_room(void)
+{
+	report_health(files_lack(), false);
+	waiting = server.log;
+	server.log = NULL;
+	server.info.leader = 0;
+	reopen_at = clock_now() + REOPEN_PAUSE;
+}
+
 static enum paxosnl_status attach(void)
 {
 	struct paxosnl_service service = {
@@ -165,16 +204,6 @@ static enum paxosnl_status attach(void)
 	enum paxosnl_status status;
 	uint64_t recovery;
 
-	server.info.size = sizeof(server.info);
-	status = paxosnl_log_open(&server.log, server.options.group) ? :
-		 paxosnl_log_info(server.log, &server.info);
-	if (status)
-		return status;
-	report_health("the server opens its store", false);
-	if (!server.store) {
-		files_open();
-		position = files_position();
-	}
 	service.instance = position.instance;
 	service.hash = position.hash;
 	paxosnl_log_set_timeout(server.log, REQUEST_TIME / 1000);
@@ -219,8 +248,11 @@ static void note_failure(enum paxosnl_status status, int error)
 
 static void group_open(void)
 {
-	const enum paxosnl_status status = attach();
+	enum paxosnl_status status = open_handle();
 
+	if (!status && !open_store())
+		return wait_for_room();
+	status = status ? : attach();
 	if (status) {
 		note_failure(status, errno);
 		return detach();
@@ -241,6 +273,9 @@ void group_close(void)
 
 void group_close_store(void)
 {
+	if (waiting)
+		paxosnl_log_close(waiting);
+	waiting = NULL;
 	files_rescue();
 	commit_purge(position);
 	files_close();
@@ -331,6 +366,17 @@ static void decide_serving(void)
 	expiry_restart();
 }
 
+/* Follows a barrier. That shows nothing about writes, so a refusal lasts until one is applied. */
+static void report_recovery(void)
+{
+	if (!*server.complaint || server.now < server.complained_at + CALM_TIME)
+		return;
+	if (server.is_refused || group_trouble() || files_lack())
+		return;
+	say("%s: the server has recovered", server.options.group);
+	server.complaint[0] = '\0';
+}
+
 int group_wait_time(void)
 {
 	int wait;
@@ -379,6 +425,8 @@ void group_step(void)
 		expiry_note_wait(silence);
 	expiry_step();
 	bound_unflushed();
+	if (confirmed)
+		report_recovery();
 	report_health(group_trouble(), true);
 }
 
@@ -397,12 +445,23 @@ static void report_alarm(void)
 	reported = alarm;
 }
 
+static void report_lack(void)
+{
+	const char *lack = files_lack();
+	static bool reported;
+
+	if (reported != !!lack)
+		say("%s: %s", server.options.group, lack ? : "the store has room again");
+	reported = lack;
+}
+
 void group_tick(void)
 {
 	if (server.loading)
 		return;
 	if (!server.log && server.now >= reopen_at)
 		group_open();
+	report_lack();
 	if (!server.log)
 		return;
 	watch_file();
@@ -429,10 +488,12 @@ const char *group_trouble(void)
 
 	if (server.loading)
 		return "the server is loading its store";
+	if (waiting)
+		return files_lack();
 	if (stalled)
 		return stalled;
 	if (server.paused)
-		return "too many changes are not flushed: check the disks of store and journal";
+		return files_lack() ? : UNFLUSHED;
 	if (!server.serving && !server.info.leader)
 		return error_text(ERR_NO_LEADER);
 	if (!server.serving)

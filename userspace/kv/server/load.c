@@ -21,6 +21,7 @@ static struct {
 	uint64_t unwritten;	/* that the records in memory will add to it */
 	uint64_t unseen;	/* likewise, since that look */
 	bool is_full;
+	bool has_failed;	/* a write has had no room, though the last look saw some */
 } load;
 
 /* Bytes of a store for each byte of a snapshot. An attempt that fails makes this exact. */
@@ -68,6 +69,11 @@ bool load_note_record(const struct disk *d, size_t length)
 	return !load.is_full;
 }
 
+void load_note_lack(void)
+{
+	load.has_failed = true;
+}
+
 bool load_has_advanced(void)
 {
 	static unsigned long seen;
@@ -89,7 +95,7 @@ bool load_begin(uint64_t size)
 bool load_end(void)
 {
 	growth = load.is_full ? (double)(load.file + load.unwritten) / (double)load.read : 1;
-	needed = load.is_full ? (uint64_t)(growth * (double)load.size) : 0;
+	needed = load.is_full || load.has_failed ? (uint64_t)(growth * (double)load.size) : 0;
 	return !needed;
 }
 

@@ -348,7 +348,10 @@ static void submit(struct call *call, const void *request)
 {
 	const Kv__Entry entry = entry_of(call->method, request);
 
-	command_add(call, &entry, NULL);
+	if (entry.is_case == KV__ENTRY__IS_COMPACT && entry.compact->physical)
+		command_add_then(call, &entry, compaction_await, NULL);
+	else
+		command_add(call, &entry, NULL);
 }
 
 static void refuse_renewal(struct call *call, const Kv__LeaseId *lease, enum error error)

@@ -48,7 +48,7 @@ static bool has_parameter(const struct call *call, const char *name, const char 
 /* @failure says why no barrier was reached, or is NULL. */
 static void send_health(struct call *call, const char *failure)
 {
-	const char *reason = group_trouble() ? : failure;
+	const char *reason = files_lack() ? : group_trouble() ? : failure;
 	struct buffer b = { NULL };
 
 	if (reason == error_text(ERR_NO_LEADER))

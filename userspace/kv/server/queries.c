@@ -137,8 +137,8 @@ void status_serve(struct call *call, const void *request)
 	status.raftterm = server.term;
 	if (!status.leader)
 		errors[n++] = text_of("%s", error_text(ERR_NO_LEADER));
-	if (group_trouble())
-		errors[n++] = text_of("%s", group_trouble());
+	if (files_lack() || group_trouble())
+		errors[n++] = text_of("%s", files_lack() ? : group_trouble());
 	for (i = 0; i < s->n_alarms; i++)
 		errors[n++] = alarm_text(&s->alarms[i]);
 	status.errors = errors;

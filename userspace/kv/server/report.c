@@ -10,7 +10,7 @@
 
 enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, CORRUPT, FULL, SHORT_OF_ROOM,
-	DELETED, REPLACED, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, PAST_EXPIRY, NEAR_EXPIRY,
+	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, PAST_EXPIRY, NEAR_EXPIRY,
 };
 
 static const struct {
@@ -28,6 +28,8 @@ static const struct {
 	[REPLACED] = { PAXOSNL_HEALTH_FAULT, "would not find its own store.mdb at a start in ",
 		"back up the keys with \"etcdctl snapshot save FILE\", and restart the server"
 	},
+	[NO_ROOM] = { PAXOSNL_HEALTH_FAULT, "cannot write: ",
+		FREE ", or enlarge it; the server then goes on by itself" },
 	[NO_ROOM_TO_LOAD] = { PAXOSNL_HEALTH_FAULT, "cannot rebuild its store without ", FREE },
 	[NO_ROOM_TO_REBUILD] = { PAXOSNL_HEALTH_WARNING, "could not rebuild its store without ",
 		FREE },
@@ -60,6 +62,8 @@ static enum state state_of(const char *trouble)
 		return NO_ROOM_TO_LOAD;
 	if (files_presence() != FILE_PRESENT)
 		return files_presence() == FILE_DELETED ? DELETED : REPLACED;
+	if (files_lack())
+		return NO_ROOM;
 	if (trouble)
 		return trouble == error_text(ERR_IMPORTING) ? IMPORTING : NOT_READY;
 	if (reads_silence() >= LEADERLESS_TIME)
@@ -82,6 +86,8 @@ static const char *detail_of(enum state state, const char *trouble)
 	switch (state) {
 	case NOT_READY:
 		return trouble;
+	case NO_ROOM:
+		return files_lack();
 	case SHORT_OF_ROOM:
 		return room_shortage();
 	case DELETED:

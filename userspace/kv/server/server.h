@@ -53,9 +53,12 @@ struct server {
 	bool paused;			/* too many changes are not flushed */
 	bool loading;			/* this turn is one of @meanwhile */
 	bool has_work;			/* a command may be due */
+	bool is_refused;		/* the log has refused a command, and applied none since */
+	bool awaits_purge;		/* a call waits until the file has lost its dead records */
 	struct server_counts counts;
 	void (*meanwhile)(void);	/* a turn without the group, while a store is read */
 	char complaint[512];		/* the last one about the group */
+	uint64_t complained_at;
 };
 
 /* state.c */
@@ -107,13 +110,18 @@ bool commit_is_urgent(void);
 void commit_purge(struct position at);
 
 /* files.c */
-void files_open(void);
+/* Opens the store, unless that is done. Returns false if it has no room. */
+bool files_open(void);
+/* Says why the store cannot be opened or flushed, or returns NULL. */
+const char *files_lack(void);
 void files_close(void);
 struct position files_position(void);
 int files_directory(void);
 /* Like disk_write() and disk_settle(). */
-void files_write(void);
+bool files_write(void);
 void files_settle(struct position at);
+/* Takes the place of files_pack() and files_settle() if files_write() has had no room. */
+void files_settle_unwritten(void);
 /* Defragment takes several commits. Each calls files_pack() after files_write(), in its thread. */
 void files_pack(void);
 bool files_are_packing(void);
@@ -140,6 +148,7 @@ void files_rescue(void);
 void load_set_directory(int fd, const char *path);
 bool load_begin(uint64_t size);
 bool load_note_record(const struct disk *d, size_t length);
+void load_note_lack(void);
 bool load_has_advanced(void);
 bool load_end(void);
 /* The room that the last load has lacked, and that one would lack now; NULL = none. */
@@ -313,6 +322,8 @@ void hash_kv_serve(struct call *call, const void *request);
 
 /* defragment.c */
 void defragment_serve(struct call *call, const void *request);
+/* An outcome_cb for a Compact with "physical". */
+void compaction_await(struct call *call, enum error error, void *unused);
 void defragment_step(void);
 
 /* locks.c */

@@ -12,4 +12,5 @@ void group_complain(const char *why)
 	if (strncmp(server.complaint, why, sizeof(server.complaint) - 1))
 		say("%s: %s", server.options.group, why);
 	snprintf(server.complaint, sizeof(server.complaint), "%s", why);
+	server.complained_at = server.now;
 }

@@ -28,12 +28,13 @@ bool places_reach(struct buffer *places, const struct label *label)
 	return false;
 }
 
-void dead_seal(struct dead *d)
+void dead_seal(struct dead *d, size_t length)
 {
-	if (d->taken)
+	if (d->taken && d->taken <= length)
 		return;
-	buffer_set(&d->pass, buffer_bytes(&d->queue));
-	d->taken = d->queue.length;
+	buffer_set(&d->pass, (struct bytes){ d->queue.data, length });
+	d->taken = length;
+	d->took_all = length == d->queue.length;
 	d->is_sorted = false;
 }
 
@@ -45,15 +46,18 @@ const struct place *dead_sorted(struct dead *d)
 	return places_of(&d->pass);
 }
 
-void dead_settle(struct dead *d)
+size_t dead_settle(struct dead *d)
 {
+	const size_t taken = d->taken;
+
 	buffer_consume(&d->pass, d->step * sizeof(struct place));
 	d->step = 0;
 	if (d->pass.length)
-		return;
+		return 0;
 	buffer_consume(&d->queue, d->taken);
 	buffer_shrink(&d->queue);
 	d->taken = 0;
+	return taken;
 }
 
 void dead_free(struct dead *d)

@@ -13,16 +13,20 @@
 struct dead {
 	struct buffer queue;
 	size_t taken;		/* bytes at the front of @queue that the pass has; 0 = no pass */
+	bool took_all;		/* the last pass began with all of @queue */
 	/* The rest belongs to the thread of a commit. */
 	struct buffer pass;	/* what the pass has not deleted in a settled commit */
 	bool is_sorted;
 	size_t step;		/* so many of them go with this commit */
 };
 
-/* These follow the three steps of a commit. The second returns the rest of the pass. */
-void dead_seal(struct dead *d);
+/*
+ * These follow the three steps of a commit, which may delete the first @length bytes of the queue.
+ * The second returns the rest of the pass, and the third the bytes that have left the queue.
+ */
+void dead_seal(struct dead *d, size_t length);
 const struct place *dead_sorted(struct dead *d);
-void dead_settle(struct dead *d);
+size_t dead_settle(struct dead *d);
 void dead_free(struct dead *d);
 
 void places_sort(struct buffer *places);

@@ -18,8 +18,10 @@
 #include <unistd.h>
 
 #include "dead.h"
+#include "lack.h"
 #include "layers.h"
 #include "pack.h"
+#include "plan.h"
 
 #define FILE_VERSION	3	/* the highest; a file has the format of its state */
 /* In each format, so that an earlier release reads on to the state, and ends there. */
@@ -31,6 +33,8 @@
 #define LOAD_STEP	(8 * MIB)	/* LMDB keeps the memory of its largest transaction */
 #define PURGE_STEP	(4 * MIB)	/* of pages from which a commit deletes dead records */
 #define PURGE_MIN	(32 * KIB)
+#define PURGE_MAX	(16 * MIB)	/* of pages that ATTEMPT_WHOLE may copy */
+#define STOP_GAP	(16 * KIB)	/* of edits before a stop, for each earlier stop */
 /* In the version of a file. Releases before 0.5 would count dead records, and refuse this bit. */
 #define MARK_DEAD	0x80000000U
 #define RECORD_MAX	(4 * MIB)
@@ -49,9 +53,11 @@ struct disk {
 	MDB_txn *txn;		/* reads the last commit that has settled */
 	MDB_cursor *cursor;
 	struct layers edits;	/* since that commit */
-	struct layers sealed;	/* the oldest of @edits, which lead to @sealed_at */
-	struct position sealed_at;
-	uint32_t sealed_version;
+	struct layers sealed;	/* the oldest of @edits, which lead to @goal */
+	struct stop goal;
+	bool is_narrowed;	/* @goal lacks some of the edits before the seal */
+	int write_lack;		/* of the last write, 0 = it had room */
+	struct plan plan;
 	struct dead dead;
 	bool leaves_dead;	/* the sealed commit does not delete all dead records */
 	bool is_marked;		/* the same for the last settled one */
@@ -73,6 +79,9 @@ struct writing {
 	MDB_txn *txn;
 	MDB_cursor *cursor;
 	struct label last;	/* the highest label at its beginning */
+	size_t size;		/* of the file then */
+	uint64_t total;		/* becomes &disk.total */
+	int lack;		/* 0 = each write has had room */
 };
 
 static const struct label position_label = { { LABEL_POSITION }, 1 };
@@ -111,12 +120,7 @@ static void must(const struct disk *d, int rc)
 	if ((rc < 0 && rc != MDB_MAP_FULL && rc != MDB_TXN_FULL) ||
 	    (d->checking && (rc == EINVAL || rc == EIO)))
 		give_up(d, mdb_strerror(rc));
-	if (rc == MDB_MAP_FULL)
-		die(EXIT_FAILED, "cannot use %s: a program of %zu bits maps at most %zu MiB",
-		    d->path, 8 * sizeof(size_t), (size_t)(MAP_SIZE / MIB));
-	/* LMDB reports a short write as EIO. */
-	die(EXIT_FAILED, "cannot use %s: %s%s", d->path, mdb_strerror(rc),
-	    rc == EIO ? "; is the disk full?" : "");
+	die(EXIT_FAILED, "cannot use %s: %s", d->path, mdb_strerror(rc));
 }
 
 /* The label is the key of the hash, so a record is not valid under another label. */
@@ -205,6 +209,11 @@ void disk_discard(struct disk *d, struct place at)
 	buffer_add(&d->dead.queue, &at, sizeof(at));
 }
 
+void disk_note_restored(struct disk *d)
+{
+	d->plan.flushed.dead = d->dead.queue.length;
+}
+
 void disk_delete_discarded(struct disk *d)
 {
 	size_t i;
@@ -213,6 +222,7 @@ void disk_delete_discarded(struct disk *d)
 		disk_delete(d, place_label(places_of(&d->dead.queue)[i]));
 	buffer_free(&d->dead.queue);
 	d->dead.taken = 0;
+	plan_forget_dead(&d->plan, &d->goal);
 }
 
 bool disk_has_discarded(const struct disk *d)
@@ -223,6 +233,11 @@ bool disk_has_discarded(const struct disk *d)
 bool disk_is_purging(const struct disk *d)
 {
 	return d->dead.taken;
+}
+
+bool disk_has_purged(const struct disk *d)
+{
+	return !d->write_lack && !d->dead.taken && d->dead.took_all;
 }
 
 bool disk_is_marked(const struct disk *d)
@@ -282,6 +297,7 @@ static struct position read_position(struct disk *d)
 	if (b.length != POSITION_SIZE || (number_get(b.data, 4) & ~MARK_DEAD) > FILE_VERSION)
 		die(EXIT_FAILED, "%s is of a later release: upgrade paxos-kv", d->path);
 	d->is_marked = number_get(b.data, 4) & MARK_DEAD;
+	d->plan.flushed.version = (uint32_t)number_get(b.data, 4) & ~MARK_DEAD;
 	at.instance = number_get(b.data + 4, 8);
 	at.hash = number_get(b.data + 12, 8);
 	d->total = number_get(b.data + 20, 8);
@@ -305,12 +321,21 @@ static void begin_reading(struct disk *d)
 static struct disk *open_as(const char *path, enum purpose purpose, struct position *at)
 {
 	struct disk *d = allocate(sizeof(*d));
+	int rc;
 
 	d->path = path;
 	d->checking = purpose == TO_CHECK;
-	must(d, env_open(&d->env, path, purpose == TO_WRITE));
+	rc = env_open(&d->env, path, purpose == TO_WRITE);
+	if (purpose == TO_WRITE && is_lack(rc)) {
+		env_put(d->env);
+		free(d);
+		errno = rc;
+		return NULL;
+	}
+	must(d, rc);
 	begin_reading(d);
 	*at = read_position(d);
+	d->plan.flushed.at = *at;
 	return d;
 }
 
@@ -335,12 +360,14 @@ struct disk *disk_reopen(const struct disk *d, struct position *at)
 	env_get(again->env);
 	begin_reading(again);
 	*at = read_position(again);
+	again->plan.flushed.at = *at;
 	return again;
 }
 
 void disk_close(struct disk *d)
 {
 	dead_free(&d->dead);
+	buffer_free(&d->plan.stops);
 	layers_drop(&d->sealed, d->sealed.count);
 	layers_drop(&d->edits, d->edits.count);
 	mdb_cursor_close(d->cursor);
@@ -369,13 +396,42 @@ void disk_renamed(struct disk *d, const char *path)
 
 static struct writing write_begin(struct disk *d)
 {
-	struct writing w = { d };
+	struct writing w = { d, .size = disk_size(d), .total = d->total };
 	MDB_val value;
 
 	must(d, mdb_txn_begin(d->env, NULL, 0, &w.txn));
 	must(d, mdb_cursor_open(w.txn, d->dbi, &w.cursor));
 	move(d, w.cursor, MDB_LAST, &w.last, &value);
+	lack_begin();
 	return w;
+}
+
+/* Any change may write, because LMDB spills the pages of a large transaction. */
+static bool had_room(struct writing *w, int rc)
+{
+	w->lack = rc ? lack_of(rc) : 0;
+	if (!w->lack)
+		must(w->disk, rc);
+	return !rc;
+}
+
+/* Commits, or gives back the room that the transaction has taken. */
+static bool write_end(struct writing *w)
+{
+	struct disk *d = w->disk;
+	int fd;
+
+	if (w->lack)
+		mdb_txn_abort(w->txn);
+	else if (had_room(w, mdb_txn_commit(w->txn)))
+		d->total = w->total;
+	w->txn = NULL;
+	if (!w->lack)
+		return true;
+	must(d, mdb_env_get_fd(d->env, &fd));
+	if (w->size && disk_size(d) > w->size && ftruncate(fd, (off_t)w->size) && !is_lack(errno))
+		must(d, errno);
+	return false;
 }
 
 /* Returns the checksum. */
@@ -385,7 +441,8 @@ static uint64_t write_record(struct writing *w, struct label at, struct bytes re
 	MDB_val key = { at.length, at.bytes }, value = { record.length + SUM_SIZE };
 	const uint64_t sum = checksum(&at, record);
 
-	must(w->disk, mdb_cursor_put(w->cursor, &key, &value, flags | MDB_RESERVE));
+	if (w->lack || !had_room(w, mdb_cursor_put(w->cursor, &key, &value, flags | MDB_RESERVE)))
+		return 0;
 	memcpy(value.mv_data, record.data, record.length);
 	number_put((uint8_t *)value.mv_data + record.length, sum, SUM_SIZE);
 	return sum;
@@ -398,37 +455,88 @@ static void write_edit(struct writing *w, struct label at, struct bytes record)
 	struct disk *d = w->disk;
 	MDB_val old;
 
+	if (w->lack)
+		return;
 	if (!appends && seek(d, w->cursor, at, &old)) {
-		d->total -= stored_sum(d, &old);
+		w->total -= stored_sum(d, &old);
 		if (!record.data)
-			must(d, mdb_cursor_del(w->cursor, 0));
+			had_room(w, mdb_cursor_del(w->cursor, 0));
 	}
 	if (record.data)
-		d->total += write_record(w, at, record, appends ? MDB_APPEND : 0);
+		w->total += write_record(w, at, record, appends ? MDB_APPEND : 0);
 }
 
 static void write_position(struct writing *w, struct position at)
 {
 	uint8_t record[POSITION_SIZE];
 
-	number_put(record, w->disk->sealed_version | (w->disk->leaves_dead ? MARK_DEAD : 0), 4);
+	number_put(record, w->disk->goal.version | (w->disk->leaves_dead ? MARK_DEAD : 0), 4);
 	number_put(record + 4, at.instance, 8);
 	number_put(record + 12, at.hash, 8);
-	number_put(record + 20, w->disk->total, 8);
+	number_put(record + 20, w->total, 8);
 	write_record(w, position_label, (struct bytes){ record, POSITION_SIZE }, 0);
 	number_put(record, at.instance, 8);
 	number_put(record + 8, at.lineage, 8);
 	write_record(w, lineage_label, (struct bytes){ record, LINEAGE_SIZE }, 0);
 }
 
+static struct stop stop_here(struct disk *d, struct position at, uint32_t version, bool holds_dead)
+{
+	d->edits.is_open = false;
+	return (struct stop){ at, version, holds_dead, d->edits.count, d->dead.queue.length };
+}
+
+static void aim_at(struct disk *d, struct stop goal)
+{
+	d->goal = goal;
+	layers_keep(&d->sealed, goal.layers);
+	dead_seal(&d->dead, goal.dead);
+	d->leaves_dead = goal.holds_dead || d->dead.taken < goal.dead;
+}
+
 void disk_seal(struct disk *d, struct position at, uint32_t version, bool holds_dead)
 {
 	layers_drop(&d->sealed, d->sealed.count);
 	d->sealed = layers_share(&d->edits);
-	d->sealed_at = at;
-	d->sealed_version = version;
-	dead_seal(&d->dead);
-	d->leaves_dead = holds_dead || d->dead.taken < d->dead.queue.length;
+	d->is_narrowed = false;
+	if (d->plan.attempt == ATTEMPT_WHOLE)
+		d->dead.taken = 0;
+	aim_at(d, stop_here(d, at, version, holds_dead));
+}
+
+/* Each stop begins a layer, which reads must search. The growing gap allows 90 in 64 MiB. */
+bool disk_takes_stop(const struct disk *d)
+{
+	return layers_size_from(&d->edits, plan_last(&d->plan)->layers) >=
+	       plan_count(&d->plan) * STOP_GAP;
+}
+
+void disk_add_stop(struct disk *d, struct position at, uint32_t version, bool holds_dead)
+{
+	const struct stop stop = stop_here(d, at, version, holds_dead);
+
+	buffer_add(&d->plan.stops, &stop, sizeof(stop));
+}
+
+struct position disk_narrow(struct disk *d)
+{
+	const bool is_tight = layers_size(&d->sealed) > disk_room(d) / 2;
+	const struct stop *stop = plan_choose(&d->plan, is_tight, !disk_is_frozen(d));
+
+	d->is_narrowed = stop;
+	if (stop)
+		aim_at(d, *stop);
+	return d->goal.at;
+}
+
+bool disk_is_midway(const struct disk *d)
+{
+	return d->plan.attempt != ATTEMPT_USUAL || (d->is_narrowed && !d->write_lack);
+}
+
+int disk_lack(const struct disk *d)
+{
+	return d->plan.lack;
 }
 
 /*
@@ -441,6 +549,8 @@ static uint64_t purge_budget(const struct writing *w)
 	const uint64_t step = (disk_is_frozen(d) ? 0 : PURGE_STEP) + 2 * layers_size(&d->sealed);
 	const uint64_t room = env_room(w->txn, d->dbi);
 
+	if (d->plan.attempt != ATTEMPT_USUAL)
+		return d->plan.attempt == ATTEMPT_EMPTY ? 0 : PURGE_MIN;
 	return MAX(MIN(step, room / 8), PURGE_MIN);
 }
 
@@ -468,25 +578,68 @@ static size_t count_purgeable(const struct writing *w, const struct place *dead,
 	return n;
 }
 
-void disk_write(struct disk *d)
+/*
+ * A transaction reuses the copy of a page that it has emptied. So deleting a run of records takes
+ * room and memory only for the pages at its ends. Must precede the first change, too.
+ */
+static bool can_purge_all(const struct writing *w, const struct place *dead, size_t count)
 {
-	const struct edit *e = layers_above(&d->sealed, &position_label);
+	const uint64_t budget = MIN(env_room(w->txn, w->disk->dbi), PURGE_MAX);
+	const size_t page = (size_t)getpagesize();
+	struct label next = { .length = 0 };
+	uintptr_t last = 0;
+	uint64_t cost = 0;
+	size_t n;
+
+	for (n = 0; n < count && cost <= budget; n++) {
+		struct label at = place_label(dead[n]);
+		MDB_val key = { at.length, at.bytes }, value;
+
+		if (!found(w->disk, mdb_cursor_get(w->cursor, &key, &value, MDB_SET_KEY)))
+			continue;
+		if (label_compare(&at, &next) && (uintptr_t)key.mv_data / page != last) {
+			cost += page;
+			last = (uintptr_t)key.mv_data / page;
+		}
+		move(w->disk, w->cursor, MDB_NEXT, &next, &value);
+	}
+	return cost <= budget;
+}
+
+/* Deletes @count dead records, and writes the sealed edits that are not among them. */
+static void write_changes(struct writing *w, const struct place *dead, size_t count)
+{
+	const struct layers *edits = &w->disk->sealed;
+	const struct edit *e = layers_above(edits, &position_label);
+	size_t i;
+
+	for (i = 0; i < count; i++) {
+		const struct label at = place_label(dead[i]);
+
+		for (; e && label_compare(&e->label, &at) <= 0; e = layers_next(edits, e))
+			if (label_compare(&e->label, &at))
+				write_edit(w, e->label, e->record);
+		write_edit(w, at, (struct bytes){ NULL });
+	}
+	for (; e; e = layers_next(edits, e))
+		write_edit(w, e->label, e->record);
+}
+
+bool disk_write(struct disk *d)
+{
 	const struct place *dead = dead_sorted(&d->dead);
 	const size_t count = places_count(&d->dead.pass);
 	struct writing w = write_begin(d);
-	MDB_val value;
-	size_t i;
+	size_t step = count;
 
-	d->dead.step = count ? count_purgeable(&w, dead, count) : 0;
-	d->leaves_dead |= d->dead.step < count;
-	for (; e; e = layers_next(&d->sealed, e))
-		write_edit(&w, e->label, e->record);
-	/* These edits may have appended dead records. */
-	move(d, w.cursor, MDB_LAST, &w.last, &value);
-	for (i = 0; i < d->dead.step; i++)
-		write_edit(&w, place_label(dead[i]), (struct bytes){ NULL });
-	write_position(&w, d->sealed_at);
-	must(d, mdb_txn_commit(w.txn));
+	if (count && !(d->plan.attempt == ATTEMPT_WHOLE && can_purge_all(&w, dead, count)))
+		step = count_purgeable(&w, dead, count);
+	d->leaves_dead |= step < count;
+	write_changes(&w, dead, step);
+	write_position(&w, d->goal.at);
+	d->dead.step = write_end(&w) ? step : 0;
+	d->write_lack = w.lack;
+	return !w.lack;
 }
 
 void disk_pack(struct disk *d, struct pack *p)
@@ -505,15 +658,27 @@ void disk_swap(struct disk *d, struct pack *p)
 	begin_reading(d);
 }
 
-void disk_settle(struct disk *d)
+static void settle_written(struct disk *d)
 {
 	mdb_txn_reset(d->txn);
 	must(d, mdb_txn_renew(d->txn));
 	must(d, mdb_cursor_renew(d->txn, d->cursor));
-	dead_settle(&d->dead);
+	plan_settle(&d->plan, d->goal, dead_settle(&d->dead));
+	if (!d->is_narrowed)
+		d->plan.lack = 0;
 	d->is_marked = d->leaves_dead;
 	layers_drop(&d->edits, d->sealed.count);
+}
+
+void disk_settle(struct disk *d)
+{
+	if (d->write_lack)
+		plan_fail(&d->plan, d->write_lack);
+	else
+		settle_written(d);
 	layers_drop(&d->sealed, d->sealed.count);
+	/* Each seal has begun a layer, and a disk may be full for days. */
+	layers_join(&d->edits, plan_last(&d->plan)->layers);
 }
 
 size_t disk_unflushed(const struct disk *d)
@@ -695,7 +860,7 @@ static void commit_step(struct writing *w)
 	int fd;
 
 	must(d, mdb_env_set_flags(d->env, MDB_NOSYNC, 1));
-	must(d, mdb_txn_commit(w->txn));
+	write_end(w);
 	must(d, mdb_env_set_flags(d->env, MDB_NOSYNC, 0));
 	must(d, mdb_env_get_fd(d->env, &fd));
 	if (sync_file_range(fd, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE) &&
@@ -732,6 +897,8 @@ static const char *load_records(struct writing *w, FILE *file, struct buffer *re
 		if (dirty < LOAD_STEP)
 			continue;
 		commit_step(w);
+		if (w->lack)
+			return strerror(w->lack);
 		*w = write_begin(w->disk);
 		dirty = 0;
 	}
@@ -746,9 +913,10 @@ const char *disk_load(struct disk *d, FILE *file)
 
 	if (why)
 		mdb_txn_abort(w.txn);
-	else
-		must(d, mdb_txn_commit(w.txn));
+	else if (!write_end(&w))
+		why = strerror(w.lack);
 	disk_settle(d);
+	d->plan.lack = w.lack;
 	buffer_free(&record);
 	return why;
 }

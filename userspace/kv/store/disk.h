@@ -55,8 +55,13 @@ struct label label_of(enum label_kind kind, uint64_t major, uint32_t minor);
 uint64_t label_major(const struct label *label);
 uint32_t label_minor(const struct label *label);
 
-/* Any failure of the file ends the process in these functions, so it changes no answer (E17). */
+/*
+ * Any failure of the file but a lack of room ends the process in these functions, so it changes no
+ * answer (E17). A lack is ENOSPC, EDQUOT or EFBIG. disk_open() then returns NULL and sets errno.
+ */
 struct disk *disk_open(const char *path, struct position *at);
+/* Returns the lack that opening an existing file would meet, or 0. It does not read the file. */
+int disk_lack_to_open(const char *path);
 /* Opens a file that no server writes, and changes nothing in its directory. */
 struct disk *disk_open_to_read(const char *path);
 /* Opens the last commit of @d once more. Only one of the two may commit from then on. */
@@ -72,10 +77,20 @@ uint64_t disk_room(const struct disk *d);
  * Changes stay in memory until a commit, which has three steps. disk_seal() chooses all changes so
  * far. disk_write() flushes them; it may run in another thread, beside reads, changes and freezes.
  * disk_settle() frees their memory. @holds_dead says that some dead records are not discarded.
+ * If disk_write() lacks room, it returns false, and the file and the changes stay as they are.
  */
 void disk_seal(struct disk *d, struct position at, uint32_t version, bool holds_dead);
-void disk_write(struct disk *d);
+bool disk_write(struct disk *d);
 void disk_settle(struct disk *d);
+/* Lets a later commit end with the changes so far, see plan.h. */
+void disk_add_stop(struct disk *d, struct position at, uint32_t version, bool holds_dead);
+bool disk_takes_stop(const struct disk *d);
+/* May follow disk_seal(), and chooses fewer changes if room is short. Returns their position. */
+struct position disk_narrow(struct disk *d);
+/* The last commit has left out changes, or has failed, and the next one would try something new. */
+bool disk_is_midway(const struct disk *d);
+/* The lack for which all attempts have failed, until a commit has all changes again; 0 = none. */
+int disk_lack(const struct disk *d);
 /* The bytes that the changes take in memory. */
 size_t disk_unflushed(const struct disk *d);
 
@@ -88,11 +103,15 @@ bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
 
 /* Hides a dead change from walks and snapshots. Each commit deletes a bounded number of them. */
 void disk_discard(struct disk *d, struct place at);
+/* All that are discarded so far were dead in the last commit. */
+void disk_note_restored(struct disk *d);
 /* Deletes them all with the next commit, so that their labels can be used again. */
 void disk_delete_discarded(struct disk *d);
 bool disk_has_discarded(const struct disk *d);
 /* A pass over the discarded records has begun and not ended. */
 bool disk_is_purging(const struct disk *d);
+/* The last commit has ended a pass that began with all discarded records. */
+bool disk_has_purged(const struct disk *d);
 /* The last settled commit says that it may have dead records. */
 bool disk_is_marked(const struct disk *d);
 
@@ -107,7 +126,7 @@ struct frozen *disk_freeze(struct disk *d, struct buffer dead);
 /* Until then, LMDB reuses no page that a commit frees. */
 bool disk_is_frozen(const struct disk *d);
 int disk_save(struct frozen *f, FILE *file);
-/* Fills an empty disk from a snapshot. Returns a text if the snapshot is not valid. */
+/* Fills an empty disk from a snapshot. Returns a text if that is not valid, or has no room. */
 const char *disk_load(struct disk *d, FILE *file);
 
 /* Gets the length of each record that a load adds, or 0 for one that is read. False = no room. */

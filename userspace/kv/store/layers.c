@@ -5,6 +5,8 @@
 #include "layers.h"
 #include "util/wire.h"
 
+#define JOIN_MAX	MIB	/* a larger layer is not copied; there can be only few of them */
+
 struct layer {
 	struct tree edits;
 	struct edit *highest;
@@ -59,6 +61,7 @@ static struct edit *edit_for(struct layer *layer, const struct label *at)
 	}
 	e = arena_allocate(&layer->memory, sizeof(*e));
 	e->label = *at;
+	e->record = (struct bytes){ NULL };
 	tree_insert(&layer->edits, appends ? NULL : at, &e->node);
 	if (appends)
 		layer->highest = e;
@@ -69,8 +72,12 @@ void layers_put(struct layers *l, const struct label *at, const struct bytes *re
 {
 	struct layer *layer = open_layer(l);
 	struct edit *e = edit_for(layer, at);
-	uint8_t *copy = record ? arena_allocate(&layer->memory, record->length) : NULL;
+	uint8_t *copy;
 
+	/* Each attempt at a commit puts the state again, which must not fill the memory. */
+	if (record && e->record.data && !bytes_compare(e->record, *record))
+		return;
+	copy = record ? arena_allocate(&layer->memory, record->length) : NULL;
 	e->record = (struct bytes){ copy, record ? record->length : 0 };
 	if (e->record.length)
 		memcpy(copy, record->data, record->length);
@@ -119,16 +126,20 @@ struct layers layers_share(struct layers *l)
 	return copy;
 }
 
+static void release(struct layer *layer)
+{
+	if (__atomic_sub_fetch(&layer->users, 1, __ATOMIC_ACQ_REL))
+		return;
+	arena_free(&layer->memory);
+	free(layer);
+}
+
 void layers_drop(struct layers *l, size_t count)
 {
 	size_t i;
 
-	for (i = 0; i < count; i++) {
-		if (__atomic_sub_fetch(&l->list[i]->users, 1, __ATOMIC_ACQ_REL))
-			continue;
-		arena_free(&l->list[i]->memory);
-		free(l->list[i]);
-	}
+	for (i = 0; i < count; i++)
+		release(l->list[i]);
 	l->count -= count;
 	if (l->count) {
 		memmove(l->list, l->list + count, l->count * sizeof(*l->list));
@@ -138,11 +149,39 @@ void layers_drop(struct layers *l, size_t count)
 	*l = (struct layers){ NULL };
 }
 
-size_t layers_size(const struct layers *l)
+void layers_keep(struct layers *l, size_t count)
+{
+	while (l->count > count)
+		release(l->list[--l->count]);
+}
+
+void layers_join(struct layers *l, size_t kept)
+{
+	while (l->count >= kept + 2) {
+		struct layer *upper = l->list[l->count - 1], *lower = l->list[l->count - 2];
+		const bool is_shared = __atomic_load_n(&lower->users, __ATOMIC_ACQUIRE) > 1;
+		const struct edit *e;
+
+		if (is_shared || upper->memory.size > JOIN_MAX)
+			return;
+		l->count--;
+		l->is_open = true;
+		for (e = edit_of(upper->edits.first); e; e = edit_of(e->node.next))
+			layers_put(l, &e->label, e->record.data ? &e->record : NULL);
+		release(upper);
+	}
+}
+
+size_t layers_size_from(const struct layers *l, size_t first)
 {
 	size_t i, size = 0;
 
-	for (i = 0; i < l->count; i++)
+	for (i = first; i < l->count; i++)
 		size += l->list[i]->memory.size;
 	return size;
+}
+
+size_t layers_size(const struct layers *l)
+{
+	return layers_size_from(l, 0);
 }

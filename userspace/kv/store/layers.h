@@ -31,6 +31,11 @@ const struct edit *layers_next(const struct layers *l, const struct edit *e);
 struct layers layers_share(struct layers *l);
 /* Drops so many of the oldest layers. */
 void layers_drop(struct layers *l, size_t count);
+/* Drops all but so many of the oldest layers, from a result of layers_share(). */
+void layers_keep(struct layers *l, size_t count);
+/* Joins the newest layers if they are small and not shared. The oldest @kept stay as they are. */
+void layers_join(struct layers *l, size_t kept);
+size_t layers_size_from(const struct layers *l, size_t first);
 size_t layers_size(const struct layers *l);
 
 #endif /* KV_LAYERS_H */

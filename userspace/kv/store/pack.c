@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "dead.h"
+#include "lack.h"
 #include "layers.h"
 #include "pack.h"
 
@@ -31,6 +32,16 @@ static int allocate_lock(const char *path)
 	if (fd >= 0)
 		close(fd);
 	return rc;
+}
+
+int disk_lack_to_open(const char *path)
+{
+	char *lock = text_of("%s-lock", path);
+	const int rc = allocate_lock(lock);
+
+	unlink(lock);
+	free(lock);
+	return is_lack(rc) ? rc : 0;
 }
 
 /*
@@ -120,7 +131,7 @@ uint64_t env_room(MDB_txn *txn, MDB_dbi dbi)
 	return most - MIN(most, tree_bytes(&tree));
 }
 
-/* A commit that finds the disk full ends the server, so the copy must give up before. */
+/* The copy must not take the room that the commits need. */
 static int check_room(const struct pack *p, MDB_env *from)
 {
 	const uint64_t all = bytes_in_use(from), rest = all - MIN(all, bytes_in_use(p->env));

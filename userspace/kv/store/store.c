@@ -75,6 +75,7 @@ struct store *store_open(struct disk *disk)
 	leases_init(s);
 	accounts_init(s);
 	if (disk_walk(disk, label_of(LABEL_ALARM, 0, 0), restore, s)) {
+		disk_note_restored(disk);
 		note_sealed(s);
 		return s;
 	}
@@ -115,11 +116,25 @@ static void store_record(struct store *s)
 	pieces_commit(s);
 }
 
+static bool holds_dead(const struct store *s)
+{
+	return s->in_index.done < s->state.compacted;
+}
+
 void store_seal(struct store *s, struct position at)
 {
 	store_record(s);
 	note_sealed(s);
-	disk_seal(s->disk, at, (uint32_t)s->state.format, s->in_index.done < s->state.compacted);
+	disk_seal(s->disk, at, (uint32_t)s->state.format, holds_dead(s));
+}
+
+void store_add_stop(struct store *s, struct position at)
+{
+	if (!disk_takes_stop(s->disk))
+		return;
+	store_record(s);
+	note_sealed(s);
+	disk_add_stop(s->disk, at, (uint32_t)s->state.format, holds_dead(s));
 }
 
 struct frozen *store_freeze(struct store *s)

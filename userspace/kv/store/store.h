@@ -174,8 +174,9 @@ struct store {
 /* Takes @disk. Returns NULL, and closes it, if its records make no sense. */
 struct store *store_open(struct disk *disk);
 void store_close(struct store *s);
-/* Like disk_seal() and disk_freeze(), for the whole state. */
+/* Like disk_seal(), disk_add_stop() and disk_freeze(), for the whole state. */
 void store_seal(struct store *s, struct position at);
+void store_add_stop(struct store *s, struct position at);
 struct frozen *store_freeze(struct store *s);
 void store_put_message(struct store *s, struct label at, const void *message);
 /* A commit would delete dead records, or note in the file that it has none. */

@@ -6,8 +6,10 @@
 #include <lmdb.h>
 #include <malloc.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "plain.h"
@@ -945,6 +947,95 @@ static void e7_a_compaction_takes_small_commits_and_survives_a_crash_after_each(
 	check(!store_can_purge(r->store));
 }
 
+/* Each write beyond @limit fails, or is short. */
+static bool write_within(struct disk *d, rlim_t limit)
+{
+	struct rlimit usual;
+	bool is_written;
+
+	signal(SIGXFSZ, SIG_IGN);
+	getrlimit(RLIMIT_FSIZE, &usual);
+	setrlimit(RLIMIT_FSIZE, &(struct rlimit){ MIN(limit, usual.rlim_cur), usual.rlim_max });
+	is_written = disk_write(d);
+	setrlimit(RLIMIT_FSIZE, &usual);
+	return is_written;
+}
+
+/* The entries depend only on their instances. */
+static void churn_until(struct replica *r, uint64_t instance)
+{
+	while (r->last.instance < instance) {
+		const int n = (int)r->last.instance, key = n * 37 % 211;
+
+		if (n % 23 == 22) {
+			check(!apply(r, "{compact:{revision:%" PRId64 "}}",
+				     r->store->state.revision - n % 3));
+			store_add_stop(r->store, (struct position){ r->last.instance });
+		} else if (n % 4) {
+			check(!apply(r, PUT("%d", "%s"), key, filler(n % 9 ? 700 : 5000)));
+		} else {
+			check(!apply(r, "{delete_range:{key:'%d'}}", key));
+		}
+	}
+}
+
+static void e17_the_file_has_the_state_of_its_position_whichever_attempts_fail(void)
+{
+	struct replica *r = begin(), *flushed = replica_open("b"), *whole = replica_open("c");
+	unsigned int i, at_stops = 0, lacks = 0;
+
+	srand(1);
+	for (i = 1; i <= 300; i++) {
+		struct disk *d = r->store->disk;
+		const size_t size = disk_size(d);
+		const rlim_t limits[] = { 0, 0, size + 100, RLIM_INFINITY };
+		const uint64_t last = whole->last.instance + 1;
+		struct position at;
+
+		churn_until(r, last);
+		store_seal(r->store, (struct position){ last });
+		at = disk_narrow(d);
+		churn_until(r, last + (uint64_t)rand() % 20);
+		if (write_within(d, limits[rand() % 4])) {
+			at_stops += at.instance > flushed->last.instance && at.instance < last;
+			churn_until(flushed, at.instance);
+		} else {
+			check(disk_size(d) == size);
+		}
+		disk_settle(d);
+		lacks += !!disk_lack(d);
+		churn_until(whole, r->last.instance);
+		replica_commit(whole);
+		replica_commit(flushed);
+		check(commit_agrees(r, flushed) && replicas_agree(r, whole));
+		if (i % 50)
+			continue;
+		replica_reopen(r);
+		check(r->last.instance == flushed->last.instance && disk_is_sound(r->path));
+		check(disk_is_marked(r->store->disk) || !disk_has_discarded(r->store->disk));
+	}
+	check(at_stops > 3 && lacks > 3);
+}
+
+static void e17_futile_attempts_take_no_memory(void)
+{
+	struct replica *r = begin();
+	struct disk *d = r->store->disk;
+	size_t first = 0;
+	int i;
+
+	check(!apply(r, PUT("a", "1")));
+	for (i = 0; i < 2000; i++) {
+		store_seal(r->store, (struct position){ 1 });
+		check(!write_within(d, 0));
+		disk_settle(d);
+		first = first ? : disk_unflushed(d);
+	}
+	check(disk_unflushed(d) == first && disk_lack(d));
+	replica_commit(r);
+	check(!disk_unflushed(d) && !disk_lack(d));
+}
+
 static void e7_a_compaction_waits_for_a_snapshot(void)
 {
 	struct replica *r = begin();
@@ -1216,6 +1307,8 @@ int main(void)
 	run(e16_history_is_bounded_by_revisions_and_by_bytes);
 	run(e17_a_commit_is_flushed_and_a_crash_loses_only_the_rest);
 	run(e17_a_commit_has_only_what_was_sealed);
+	run(e17_the_file_has_the_state_of_its_position_whichever_attempts_fail);
+	run(e17_futile_attempts_take_no_memory);
 	run(e17_no_damaged_page_passes_for_sound);
 	run(long_keys_keep_their_order);
 	run(an_import_keeps_revisions_and_serves_nothing_before_its_end);

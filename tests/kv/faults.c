@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Makes one call fail, by LD_PRELOAD. If $FAULTS/write or $FAULTS/flush is a link to the number of
+ * an error, the next such call for store.mdb removes the link, and fails with that error.
+ */
+#define _GNU_SOURCE
+#include <errno.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+static bool fails(int fd, const char *call)
+{
+	char link[PATH_MAX], file[PATH_MAX] = "", number[16] = "";
+
+	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+	if (readlink(link, file, sizeof(file) - 1) < 0 || strcmp(basename(file), "store.mdb"))
+		return false;
+	snprintf(link, sizeof(link), "%s/%s", getenv("FAULTS"), call);
+	if (readlink(link, number, sizeof(number) - 1) < 0 || unlink(link))
+		return false;
+	errno = (int)strtol(number, NULL, 10);
+	return true;
+}
+
+int fdatasync(int fd)
+{
+	return fails(fd, "flush") ? -1 : (int)syscall(SYS_fdatasync, fd);
+}
+
+ssize_t writev(int fd, const struct iovec *parts, int count)
+{
+	return fails(fd, "write") ? -1 : syscall(SYS_writev, fd, parts, count);
+}
