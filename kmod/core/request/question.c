@@ -116,6 +116,9 @@ static void close_questions(struct paxos_core *core, u64 serial, u64 point, stru
 		paxos_question_send(nodes & -nodes, &answer, ob);
 		all->relayed &= ~(nodes & -nodes);
 	}
+	/* A question that nobody keeps gets its own answer, unless a datagram is lost. */
+	if (serial > all->answered + 1 && !all->kept)
+		core->repairs++;
 	all->answered = serial;
 	if (paxos_question_is_open(core))
 		time_oldest(core);
