@@ -155,7 +155,7 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	if (!rc && !settings && !fast)
 		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key, encrypt, dscp, fwmark, local or fast");
 	if (!rc && group->force && !group->key && !group->local.family && !path->encrypt && !fast)
-		rc = fail("\"force\" works only with \"key\" or \"local\", and with \"encrypt on\"");
+		rc = fail("\"force\" works only with \"key\", \"local\" or \"fast\", and with \"encrypt on\"");
 	if (!rc)
 		rc = ctl_open(ctl);
 	if (!rc && group->force && group_only_moves(*group, path))
