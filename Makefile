@@ -292,10 +292,11 @@ mutants:
 coverage:
 	@$(call ktap,SEEDS=$(SEEDS) FUZZ_SECONDS=$(or $(SECONDS),60) scripts/coverage)
 
-#: make ci        test how .ci/run chooses and counts its tests, and what check-all records
+#: make ci        test how .ci/run chooses and counts its tests, what check-all records, and the
+#:                time limit of a machine
 .PHONY: ci
 ci:
-	@$(call ktap,{ tests/ci/run && tests/ci/record; })
+	@$(call ktap,{ tests/ci/run && tests/ci/record && tests/ci/limit; })
 
 #: make html      build the manual into build/html, and check its links
 .PHONY: html

@@ -114,3 +114,9 @@ machines_link() {
 machines_pack() {
 	(cd "$root" && find . | cpio --quiet -o -H newc) >"$machines/initramfs"
 }
+
+# machines_limit SECONDS COMMAND...: run a test that uses machine.py, which reads the slowdown
+machines_limit() {
+	printf '%-512s' 100 >"$machines/slowdown"
+	"$top/tests/vm/limit" -f "$machines/slowdown" "$@"
+}

@@ -29,10 +29,16 @@ GROUP = 'journal /dev/vda auth none window 64 window-bytes 131072 log-size 31457
     'heartbeat 100 timeout 500 1000'
 
 
+def is_overdue(began):
+    """A step may take longer if the machines wait for a CPU, see tests/vm/limit."""
+    with open('slowdown') as file:
+        return time.time() - began > PATIENCE * int(file.readline()) / 100
+
+
 def wait_until(what, test):
-    end = time.time() + PATIENCE
+    began = time.time()
     while not test():
-        if time.time() > end:
+        if is_overdue(began):
             sys.exit(f'still waiting for {what} after {PATIENCE} s')
         time.sleep(0.2)
 
@@ -43,7 +49,7 @@ class Port:
     def __init__(self, name):
         self.socket, self.other = socket.socketpair()
         self.socket.settimeout(PATIENCE)
-        self.file = self.socket.makefile()
+        self.received = b''
         self.args = ['-chardev', f'socket,id={name},fd={self.other.fileno()}']
 
     def send(self, line):
@@ -51,11 +57,21 @@ class Port:
 
     def receive(self):
         """Returns a line. Returns an empty string if QEMU has ended."""
-        try:
-            line = self.file.readline()
-        except ConnectionError:
-            return ''
-        return line if line.endswith('\n') else ''
+        began = time.time()
+        while b'\n' not in self.received:
+            try:
+                more = self.socket.recv(8192)
+            except ConnectionError:
+                return ''
+            except TimeoutError:
+                if is_overdue(began):
+                    raise
+                continue
+            if not more:
+                return ''
+            self.received += more
+        line, self.received = self.received.split(b'\n', 1)
+        return line.decode().removesuffix('\r') + '\n'
 
 
 class Machine:

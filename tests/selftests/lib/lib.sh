@@ -44,6 +44,17 @@ pause() {
 	read -rt "$1" -u "$never" _ || :
 }
 
+# is_overdue START LIMIT. In the host's time, a limit grows by the slowdown that tests/vm/limit
+# writes to the last sector of a sealed guest's disk.
+is_overdue() {
+	local disk=/run/vm/exchange percent=
+
+	[ $((SECONDS - $1)) -ge "$2" ] || return 1
+	[[ -n $counted || ! -r $disk ]] ||
+		read -r percent < <(dd if=$disk iflag=direct skip=$((2 ** 20 - 1)) status=none) || :
+	[ $((100 * (SECONDS - $1))) -ge $((${percent:-100} * $2)) ]
+}
+
 # Results
 
 # check NAME FUNCTION [ARG...]: run one test case and print its result. The case fails at the first
@@ -66,7 +77,10 @@ check() {
 	pid=$!
 	(
 		read -rt "$limit" -u "$never" _
-		echo "timeout after $limit seconds" >>"$work/said"
+		until is_overdue "$start" "$limit"; do
+			pause 1
+		done
+		echo "timeout after $((SECONDS - start)) seconds" >>"$work/said"
 		kill -KILL -- "-$pid"
 	) 2>/dev/null &
 	dog=$!
@@ -341,11 +355,11 @@ on_terminal() {
 # starts costs much time, so the pauses grow up to 0.7 s, except just before the limit. A test that
 # measures the wait, or looks for a passing state, sets PROMPT=1 for pauses of 0.1 s.
 wait_for() {
-	local end=$((SECONDS + $1)) tenths=0
+	local end=$((SECONDS + $1)) tenths=0 waits_since=$SECONDS
 
 	shift
 	until "$@" >"$work/awaited" 2>&1; do
-		if [ $SECONDS -ge $end ]; then
+		if is_overdue $waits_since $((end - waits_since)); then
 			cat "$work/awaited"
 			fail "still false after the time limit: $*"
 			return 1
