@@ -16,6 +16,7 @@ CPUS :=
 RUNS :=
 ALSO :=
 MAIN :=
+FIGURES :=
 export COMMAND :=
 
 ifneq ($(and $(word 2,[$(CURDIR)]),$(filter-out help clean,$(or $(MAKECMDGOALS),all))),)
@@ -175,9 +176,10 @@ lintian:
 #: make bench     count the CPU instructions for each decided value, in paxos.ko and other systems;
 #:                T="PREFIX ..." selects some, T='NAME$' one; NODES="3 5" BYTES="64 1024"
 #:                OUTSTANDING="1 8 64 256" and COUNT=N set the sizes, MTU=9000 the links and
-#:                CPU=avx2 the CPU; SHORT=1 takes half a minute; MAIN=1 has the README's rows and
-#:                the main costs; PROFILE=N prints the N functions that run the most instructions;
-#:                SCENES=REGEX selects scenes of the rows clients-*
+#:                CPU=avx2 the CPU; SHORT=1 takes half a minute; MAIN=1 has the main latencies
+#:                and costs; PROFILE=N prints the N functions that run the most instructions;
+#:                SCENES=REGEX selects scenes of the rows clients-*; FIGURES=1 measures the rows of
+#:                the README and the manual, and writes their tables
 .PHONY: bench
 bench:
 	@$(call ktap,NODES="$(NODES)" BYTES="$(BYTES)" OUTSTANDING="$(OUTSTANDING)" COUNT="$(COUNT)" \
@@ -292,11 +294,11 @@ mutants:
 coverage:
 	@$(call ktap,SEEDS=$(SEEDS) FUZZ_SECONDS=$(or $(SECONDS),60) scripts/coverage)
 
-#: make ci        test how .ci/run chooses and counts its tests, what check-all records, and the
-#:                time limit of a machine
+#: make ci        test how .ci/run chooses and counts its tests, what check-all records, the time
+#:                limit of a machine, and how the tables of the benchmark are written
 .PHONY: ci
 ci:
-	@$(call ktap,{ tests/ci/run && tests/ci/record && tests/ci/limit; })
+	@$(call ktap,{ tests/ci/run && tests/ci/record && tests/ci/limit && tests/ci/tables; })
 
 #: make html      build the manual into build/html, and check its links
 .PHONY: html

@@ -5,6 +5,10 @@
 
 pids=()
 
+# The nice value of the unit of paxos-kv. etcd gets it too, so that the two can be compared.
+# shellcheck disable=SC2034	# kv.sh and peers.sh read it
+unit_priority='nice -n -6'
+
 # profile/table needs the places of the programs.
 save_maps() {
 	local pid

@@ -8,7 +8,7 @@
 # The server has the nice value of its unit, unless another command, $kv_prefix, starts it. With
 # $kv_user, it has no privileges.
 kv_at() {
-	local priority=${kv_prefix:-nice -n -6}
+	local priority=${kv_prefix:-${unit_priority:?}}
 
 	if [ -n "${kv_user:-}" ]; then
 		joined_host "$1" paxosctl -n "n$1" service allow g1 user "$kv_user" >&2 &&

@@ -83,10 +83,10 @@ latency_row() {
 		"${@:2}" "$name" || return
 	done
 	jq -sc --arg system "$1" --argjson floor_us "$floor_us" 'add | { $system, $floor_us,
-		commits: first(.[]).commits, scenes: map_values({ median: .latency_instructions,
+		commits: first(.[]).commits, scenes: map_values(({ median: .latency_instructions,
 			p99: .latency_p99_instructions, p999: .latency_p999_instructions,
 			worst: .latency_max_instructions } |
-			map_values(. / 1000 | round)) }' /tmp/scenes
+			map_values(. / 1000 | round)) + { instructions_per_commit }) }' /tmp/scenes
 }
 
 # latency-joined: the group of "cluster join", with the service and an application at each node.
@@ -202,7 +202,7 @@ latency-raft-normal_run() {
 }
 
 latency-raft-rt_run() {
-	priority='chrt -f 20' raft_latency latency-raft-rt /tmp/disk. disks
+	priority='chrt -f 1' raft_latency latency-raft-rt /tmp/disk. disks
 }
 
 latency-raft-memory-normal_run() {
@@ -210,7 +210,7 @@ latency-raft-memory-normal_run() {
 }
 
 latency-raft-memory-rt_run() {
-	priority='chrt -f 20' raft_latency latency-raft-memory-rt /tmp/raft.
+	priority='chrt -f 1' raft_latency latency-raft-memory-rt /tmp/raft.
 }
 
 etcd_scene() {
@@ -228,10 +228,10 @@ etcd_latency() {
 	return $rc
 }
 
-latency-etcd-normal_run() {
-	etcd_latency latency-etcd-normal
+latency-etcd_run() {
+	etcd_latency latency-etcd
 }
 
 latency-etcd-rt_run() {
-	priority='chrt -f 20' etcd_latency latency-etcd-rt
+	priority='chrt -f 1' etcd_latency latency-etcd-rt
 }

@@ -125,6 +125,10 @@ limits=(
 	'latency-far/latency-far-etcd		.scenes.range.median <= 0.55'
 
 	# A lost datagram costs a few round trips, and each read takes one.
+	'ordinary-(near|lossy)		.scenes.puts.median <= 410'
+	'ordinary-(near|lossy)		.scenes.ranges.median <= 200'
+	'ordinary-lossy			[.scenes[].p99]|max <= 2500'
+	'ordinary-far			[.scenes[].median]|max <= 10500'
 	'clients-near			.scenes.ranges_rare_loss.p99 <= 500'
 	'clients-near			.scenes.ranges_loss.p99 <= 2500'
 	'clients-near			.scenes.puts_loss.p99 <= 2000'

@@ -107,7 +107,7 @@ tcp-no-offload_end() {
 # The election timeout is long, because all members share one CPU.
 
 etcd_begin() {
-	local n=$1 cluster='' i
+	local n=$1 cluster='' priority=${priority:-${unit_priority:?}} i
 
 	for ((i = 1; i <= n; i++)); do
 		cluster+=,m$i=http://10.0.0.$i:2380

@@ -62,6 +62,7 @@ report_rows() {
 		case $line in
 		'{'*)
 			echo "$line" >>"${rows:?}"
+			[ -z "${kept:-}" ] || echo "$line" >>"$kept"
 			result 0 "$(jq -r "$title" <<<"$line")"
 			said=
 			;;
