@@ -443,7 +443,6 @@ def export_of_a_full_store_outlasts_its_leases() -> None:
     with etcd_of() as etcd, Group(1) as group:
         store = group[1]
         store.call("LeaseGrant", ID=7, TTL=600)
-        # The lease has the rest of the listing's first section.
         for n in range(200):
             revision = store.call("Put", key=b"%03d" % n, value=b"marked" * 5000,
                                   lease=7 * (20 <= n < 150))["header"]["revision"]
@@ -476,6 +475,19 @@ def import_keeps_to_one_revision() -> None:
         with before_first_key(etcd, lambda: source.call("DeleteRange", **ALL)) as url:
             assert "are not imported" in tool(group[1], "--import", url)
         assert contents(group[1]) == wanted
+
+
+def names_of_any_shape_are_all_copied() -> None:
+    crowded = [b"a\xff/\0/%d" % n for n in range(5500)]
+    around = b"\0", b"a", b"a\xff/\1", b"a\xff\xff", b"b", b"b\0", b"\xff", b"\xff\xff"
+    with etcd_of() as etcd, Group(1) as old, Group(1) as new:
+        for at in range(0, len(crowded), 100):
+            old[1].call("Txn", success=[{"request_put": {"key": k}} for k in crowded[at:at + 100]])
+        for key in *around, *(sorted(crowded)[n] + bytes(1_100_000) for n in (0, 123)):
+            old[1].call("Put", key=key)
+        tool(old[1], "--export", etcd.url)
+        tool(new[1], "--import", etcd.url)
+        assert contents(new[1]) == contents(old[1])
 
 
 def large_values_after_small_ones_need_little_memory() -> None:
@@ -522,6 +534,6 @@ ktap.run([e14_each_file_brings_its_settings_and_short_revisions, e14_long_revisi
           export_with_certificates_needs_a_password_for_etcd, failed_export_leaves_etcd_closed,
           export_finds_each_difference_but_lets_leases_end,
           export_of_a_full_store_outlasts_its_leases, import_keeps_to_one_revision,
-          export_asks_again_for_a_page_that_the_store_gives_up,
+          export_asks_again_for_a_page_that_the_store_gives_up, names_of_any_shape_are_all_copied,
           large_values_after_small_ones_need_little_memory,
           way_back_of_the_manual_keeps_the_revision_from_falling])

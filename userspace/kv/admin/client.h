@@ -67,7 +67,8 @@ struct listing {
 	bool keeps_revision;		/* otherwise each page is of the latest one */
 	int64_t limit;			/* of the next page */
 	struct buffer from;		/* where the next page begins */
-	struct buffer end;		/* of the section; empty = it has all further keys */
+	size_t prefix;			/* bytes of @from that all keys of the page share */
+	struct buffer end;		/* of that prefix; empty = no key lies beyond it */
 	Kv__RangeResponse *page;
 	size_t next;			/* in @page */
 };

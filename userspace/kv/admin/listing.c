@@ -3,8 +3,8 @@
  * Reading all keys and leases of a server, which may be etcd.
  *
  * A Range has no limit in bytes, and etcd makes its whole answer in memory, so a page has few keys.
- * But each Range also counts all keys up to its end. The pages therefore stay within a section,
- * whose end comes from a longer Range without values.
+ * But each Range also counts all keys up to its end. A page therefore stays within a prefix of its
+ * first key. That prefix grows while it has many keys, and shrinks when they are all read.
  */
 #include "client.h"
 
@@ -13,7 +13,8 @@
 #define PAGE_BYTES_MAX	(16 * MIB)	/* a longer page is asked for again, with fewer keys */
 #define PAGE_KEYS_MIN	4
 #define PAGE_KEYS_MAX	128
-#define SECTION_PAGES	32
+#define PREFIX_KEYS	4096		/* above which the prefix grows */
+#define PREFIX_MAX	256
 
 /* A zero byte is the first key, and as the end of a range it stands for none. */
 static ProtobufCBinaryData bound_of(const struct buffer *key)
@@ -47,8 +48,9 @@ struct listing listing_begin(struct client *c)
 	return l;
 }
 
-static const Kv__RangeResponse *read_range(const struct listing *l, Kv__Range range)
+static Kv__RangeResponse *read_range(const struct listing *l)
 {
+	Kv__Range range = range_of(l, l->limit);
 	struct client *c = l->client;
 	const Kv__RangeResponse *r;
 
@@ -59,7 +61,7 @@ static const Kv__RangeResponse *read_range(const struct listing *l, Kv__Range ra
 		if (r && r->more && !r->n_kvs)
 			client_fail(c, "the answer is malformed");
 		if (r)
-			return r;
+			return client_keep(c);
 		if (client_got(c, ERR_COMPACTED) && l->keeps_revision)
 			client_fail(c, "it has compacted the revision meanwhile: stop its clients, or import a file from \"etcdctl snapshot save\"");
 		/* A compaction can also overtake a long answer of the latest revision. */
@@ -70,52 +72,49 @@ static const Kv__RangeResponse *read_range(const struct listing *l, Kv__Range ra
 	}
 }
 
-static void set_after_last(struct buffer *key, const Kv__RangeResponse *r)
+static void move_past_page(struct listing *l)
 {
-	buffer_set(key, bytes_of(r->kvs[r->n_kvs - 1]->key));
-	buffer_add(key, "", 1);
-}
-
-static void begin_section(struct listing *l)
-{
-	const Kv__RangeResponse *names;
-	Kv__Range range;
-
-	buffer_free(&l->from);
-	l->from = l->end;
-	l->end = (struct buffer){ NULL };
-	range = range_of(l, SECTION_PAGES * l->limit);
-	range.keys_only = true;
-	names = read_range(l, range);
-	if (names->more)
-		set_after_last(&l->end, names);
+	if (l->page->more) {
+		buffer_set(&l->from, bytes_of(l->page->kvs[l->page->n_kvs - 1]->key));
+		buffer_add(&l->from, "", 1);
+		if (l->page->count > PREFIX_KEYS && l->prefix < PREFIX_MAX)
+			l->prefix++;
+	} else {
+		buffer_set(&l->from, buffer_bytes(&l->end));
+		l->prefix = l->end.length - 1;
+	}
+	buffer_set(&l->end, (struct bytes){ l->from.data, MIN(l->prefix, l->from.length) });
+	while (l->end.length && l->end.data[l->end.length - 1] == UINT8_MAX)
+		l->end.length--;
+	if (l->end.length)
+		l->end.data[l->end.length - 1]++;
 }
 
 static void read_page(struct listing *l)
 {
 	size_t fitting;
 
-	if (l->page && l->page->more)
-		set_after_last(&l->from, l->page);
-	else
-		begin_section(l);
+	if (l->page)
+		move_past_page(l);
 	response_free(l->page);
-	read_range(l, range_of(l, l->limit));
-	l->page = client_keep(l->client);
+	l->page = read_range(l);
 	l->next = 0;
+	if (!l->page->n_kvs)
+		return;
 	fitting = l->page->n_kvs * PAGE_BYTES / kv__range_response__get_packed_size(l->page);
 	l->limit = (int64_t)MAX(MIN(fitting, PAGE_KEYS_MAX), PAGE_KEYS_MIN);
 }
 
 const Kv__KeyValue *listing_next(struct listing *l)
 {
-	/* A page is empty if the remaining keys of its section have ended. */
+	/* A page is empty if its prefix has no more keys. */
 	while (!l->page || (l->next == l->page->n_kvs && (l->page->more || l->end.length)))
 		read_page(l);
 	if (l->next < l->page->n_kvs)
 		return l->page->kvs[l->next++];
 	response_free(l->page);
 	buffer_free(&l->from);
+	buffer_free(&l->end);
 	return NULL;
 }
 
