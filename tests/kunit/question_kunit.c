@@ -184,6 +184,28 @@ static void answer_serves_earlier_reads_and_no_later_one(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b[3]->point, 2);
 }
 
+static void lost_question_is_one_repair(struct kunit *test)
+{
+	struct cluster *c = new_group(test, 3);
+	struct paxos_core *core = cluster_core(c, 2);
+	const u64 before = core->repairs;
+
+	KUNIT_EXPECT_EQ(test, point_at(c, 2), 1);
+	KUNIT_EXPECT_EQ(test, core->repairs, before);
+	begin_read(c, 2);
+	begin_read(c, 2);
+	give_point(c, number_of(c, 2), 1);
+	KUNIT_EXPECT_EQ(test, core->repairs, before + 1);
+
+	/* This time the timeout comes first. */
+	begin_read(c, 2);
+	begin_read(c, 2);
+	cluster_tick(c->node[1], core->questions.retry.at);
+	KUNIT_EXPECT_EQ(test, core->repairs, before + 2);
+	KUNIT_EXPECT_EQ(test, give_point(c, number_of(c, 2), 1), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, core->repairs, before + 2);
+}
+
 static void relay_forwards_no_answer_to_an_earlier_question(struct kunit *test)
 {
 	struct cluster *c = new_group(test, 3);
@@ -531,6 +553,7 @@ static struct kunit_case question_cases[] = {
 	KUNIT_CASE(flood_of_reads_shares_questions),
 	KUNIT_CASE(full_ring_keeps_its_oldest_question),
 	KUNIT_CASE(answer_serves_earlier_reads_and_no_later_one),
+	KUNIT_CASE(lost_question_is_one_repair),
 	KUNIT_CASE(relay_forwards_no_answer_to_an_earlier_question),
 	KUNIT_CASE(answer_from_before_a_restart_is_dropped),
 	KUNIT_CASE(stream_of_reads_starves_none_at_an_old_leader),

@@ -96,6 +96,14 @@ static void time_oldest(struct paxos_core *core)
 	all->retry.at = max(all->retry.at - (core->now - q->sent_at), core->now + 1);
 }
 
+/* Has the timer of the oldest question run out already? */
+static bool has_repeated(struct paxos_core *core)
+{
+	const u32 timeout = oldest_question(core)->timeout;
+
+	return core->questions.retry.us > min(timeout, PAXOS_RETRY_MAX_US - 1);
+}
+
 /* The point of question @serial is confirmed. It serves the earlier questions, too. */
 static void close_questions(struct paxos_core *core, u64 serial, u64 point, struct paxos_outbox *ob)
 {
@@ -117,7 +125,7 @@ static void close_questions(struct paxos_core *core, u64 serial, u64 point, stru
 		all->relayed &= ~(nodes & -nodes);
 	}
 	/* A question that nobody keeps gets its own answer, unless a datagram is lost. */
-	if (serial > all->answered + 1 && !all->kept)
+	if (serial > all->answered + 1 && !all->kept && !has_repeated(core))
 		core->repairs++;
 	all->answered = serial;
 	if (paxos_question_is_open(core))
@@ -337,7 +345,7 @@ static void repeat_question(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_questions *all = &core->questions;
 	const struct paxos_question *oldest = oldest_question(core);
-	const bool repeated = all->retry.us > min(oldest->timeout, PAXOS_RETRY_MAX_US - 1);
+	const bool repeated = has_repeated(core);
 
 	paxos_retry_back_off(core, &all->retry);
 	core->repairs++;
