@@ -390,7 +390,7 @@ int group_wait_time(void)
 void group_step(void)
 {
 	enum paxosnl_status status;
-	uint64_t silence;
+	uint64_t silence = 0;
 	bool confirmed;
 
 	if (!server.log || server.loading)
