@@ -1647,7 +1647,7 @@ static void release_is_repeated_after_its_report(void)
 	check(n_receipts == 1 && receipts[0].status);
 	pass(3 * TTL, 1, 0);
 	nodes[0].cut = false;
-	pass(TTL / 4, 1, 0);
+	pass(2 * TTL, 1, 0);
 	check(n_receipts == 1 && claims_are(1, "") && TAILQ_EMPTY(&at(0)->locks));
 }
 
@@ -1660,6 +1660,30 @@ static void release_after_the_time_to_live_succeeds(void)
 	ms += TTL;
 	paxosnl_lock_close(lock);
 	check(!paxosnl_log_flush(at(0)) && claims_are(1, ""));
+}
+
+static void repeated_releases_leave_room_for_renewals(void)
+{
+	struct paxosnl_lock *many[PAXOSNL_IN_FLIGHT], *kept;
+	char name[16];
+	int i;
+
+	begin();
+	kept = join(0, "kept");
+	for (i = 0; i < PAXOSNL_IN_FLIGHT; i++) {
+		snprintf(name, sizeof(name), "%d", i);
+		check(!paxosnl_lock_open(at(0), name, 100 * TTL, &many[i]));
+	}
+	pass(10, 1, 0);
+	refusal = -ENOMEDIUM;
+	for (i = 0; i < PAXOSNL_IN_FLIGHT; i++)
+		paxosnl_lock_close(many[i]);
+	refusal = 0;
+	nodes[0].cut = true;
+	pass(TTL / 5, 1, 0);
+	check(at(0)->requests.count && at(0)->requests.count < PAXOSNL_IN_FLIGHT);
+	nodes[0].cut = false;
+	check(!paxosnl_log_flush(at(0)) && holds(0, kept) && claims_are(1, "kept=1 "));
 }
 
 static void closed_handle_tries_a_failed_release_again(void)
@@ -2212,6 +2236,7 @@ static void run_all(void)
 	run(refused_release_and_withdrawal_are_repeated);
 	run(release_is_repeated_after_its_report);
 	run(release_after_the_time_to_live_succeeds);
+	run(repeated_releases_leave_room_for_renewals);
 	run(closed_handle_tries_a_failed_release_again);
 	run(release_without_a_claim_delays_no_flush);
 	run(failed_application_repeats_its_withdrawal);

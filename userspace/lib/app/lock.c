@@ -18,6 +18,7 @@
 #include "netlink/nl.h"
 
 #define LOCK_RETRY	100	/* pause in ms before the retry of a failed request */
+#define LOCK_RETRY_LATE	1000	/* the same for the release of a claim that should have expired */
 #define WHY_SLOW	"the group needs more than half of the time to live for a decision"
 
 /**
@@ -140,6 +141,7 @@ static void lock_done_cb(const struct paxosnl_receipt *receipt, void *data)
 static void lock_release_cb(const struct paxosnl_receipt *receipt, void *data)
 {
 	struct paxosnl_lock *lock = data;
+	bool expired;
 
 	lock->pending--;
 	lock->log->look_at = 0;
@@ -147,12 +149,13 @@ static void lock_release_cb(const struct paxosnl_receipt *receipt, void *data)
 		return;
 	lock->leaves = receipt->status && lock->expires &&
 		       !lock_error_is_final(lock, receipt->error);
-	lock->next_at = nl_uptime() + LOCK_RETRY;
+	expired = nl_uptime() >= lock->expires;
+	lock->next_at = nl_uptime() + (expired ? LOCK_RETRY_LATE : LOCK_RETRY);
 	if (!lock_owes_report(lock))
 		return;
 	failure_set(&lock->failure, receipt->status, receipt->error, "%s", receipt->why);
 	/* The program need not wait for further attempts if the claim expires anyway. */
-	if (!lock->leaves || nl_uptime() >= lock->expires)
+	if (!lock->leaves || expired)
 		lock->report_at = 0;
 }
 
@@ -175,6 +178,15 @@ static void lock_release(struct paxosnl_lock *lock)
 {
 	lock->leaves = true;
 	lock_request(lock, CLAIM_RELEASE);
+}
+
+/* Leave room in the writer, or many releases would keep the renewals of held locks out. */
+static void lock_repeat_release(struct paxosnl_lock *lock)
+{
+	if (lock->log->requests.count < PAXOSNL_IN_FLIGHT / 2)
+		lock_release(lock);
+	else
+		lock->next_at = nl_uptime() + LOCK_RETRY;
 }
 
 static void lock_name_holder(struct paxosnl_lock *lock, int error)
@@ -246,7 +258,7 @@ static struct claim *lock_step(struct paxosnl_lock *lock)
 
 	lock_check_time(lock);
 	if (lock->leaves && !lock->pending && nl_uptime() >= lock->next_at)
-		lock_release(lock);
+		lock_repeat_release(lock);
 	if (!lock_is_live(lock))
 		return NULL;
 	if (log->blind.status) {
