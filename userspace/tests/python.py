@@ -439,10 +439,12 @@ def sum_with(**methods: object) -> Sum:
 def test_function_that_would_never_run_is_refused() -> None:
     instance = type('Callable', (), {'__call__': coroutine})()
     for function in coroutine, generator, async_generator, instance:
-        for name in 'apply', 'save', 'load', 'freeze', 'resume':
+        for name in 'apply', 'save', 'load', 'freeze':
             check.assertRaisesRegex(TypeError, name, at, 0, sum_with(**{name: function}))
         raises(TypeError, at, 0, type('Changed', (Reader,), {'apply': function})())
         raises(TypeError, paxos.Log, 'demo', Sum(), flush=function)
+    check.assertRaisesRegex(TypeError, 'resume', at, 0, sum_with(resume=coroutine))
+    at(0, sum_with(resume=lambda _: (0 for _ in range(2)))).close()
     with at(0, sum_with(apply=lambda *_: generator())) as log:
         assert list(log.execute(b'')) == list(log.read(generator)) == [None]
         raises(TypeError, log.read, coroutine)
@@ -450,6 +452,9 @@ def test_function_that_would_never_run_is_refused() -> None:
 
 
 def test_decorated_function_that_never_runs_stores_nothing() -> None:
+    async def apply() -> None:
+        pass
+
     with at(0, Sum()) as log:
         log.execute(b'5')
         trim(log.save())
@@ -461,6 +466,8 @@ def test_decorated_function_that_never_runs_stores_nothing() -> None:
                 log.sync()
                 log.save()
             assert isinstance(caught.exception.__cause__, TypeError), (name, caught.exception)
+    with at(0, sum_with(apply=lambda *_: apply())) as log:
+        raises(paxos.Failed, log.sync)
     with at(0, Sum()) as log:
         assert log.execute(b'1') == 7
     logging.disable(logging.NOTSET)

@@ -41,18 +41,18 @@ def check(name: str, function: object, may_yield: bool = False) -> None:
             raise _refusal(name)
 
 
-def run(name: str, function: Callable[..., Any], *arguments: object) -> Any:
+def run(name: str, function: Callable[..., object], *arguments: object) -> None:
     """Call a function that may hide its kind from check(), behind a decorator or a lambda."""
     result = function(*arguments)
     if _deferred_code(result):
         _refuse_result(name, result)
-    return result
 
 
 def run_apply(apply: Callable[[Any], Any], entry: object) -> Any:
     """Like run(), but any result is valid, except the body of a decorated apply() itself."""
     result = apply(entry)
     code = _deferred_code(result)
-    if code and code is getattr(inspect.unwrap(apply), '__code__', None):
+    if code and (code.co_name == 'apply' or
+                 code is getattr(inspect.unwrap(apply), '__code__', None)):
         _refuse_result('apply', result)
     return result

@@ -201,7 +201,8 @@ class Handle:
             _callbacks.check(name, getattr(machine, name))
         if machine.start:
             raise ValueError('a state machine has no "start": override resume()')
-        instance, running_hash = _callbacks.run('resume', machine.resume)
+        _callbacks.check('resume', machine.resume, may_yield=True)
+        instance, running_hash = machine.resume()
         self._service = _c.Service(
             ctypes.sizeof(_c.Service), _c.text('name', machine.name),
             _c.text('topic', machine.topic), _c.unsigned('instance', instance),
