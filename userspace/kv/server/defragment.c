@@ -13,6 +13,7 @@ struct waiter {
 	uint64_t purges;	/* &server_counts.purges at its arrival */
 	uint64_t round;		/* 0 = it waits for a compaction */
 	uint64_t instance;	/* of a Compact, 0 = it is a Defragment */
+	uint64_t cluster;	/* whose log has that instance */
 };
 
 static LIST_HEAD(, waiter) waiters;
@@ -28,6 +29,7 @@ static void add_waiter(struct call *call, uint64_t instance)
 
 	w->call = call;
 	w->instance = instance;
+	w->cluster = server.store->state.cluster;
 	w->purges = server.counts.purges;
 	call_hold(call);
 	LIST_INSERT_HEAD(&waiters, w, link);
@@ -58,6 +60,8 @@ static bool is_purged(uint64_t purges)
 /* Both return true if the call is over. */
 static bool step_compact(const struct waiter *w)
 {
+	if (!w->call->ended && w->cluster != server.store->state.cluster)
+		call_fail(w->call, ERR_REPLACED);
 	if (w->call->ended)
 		return true;
 	if (files_position().instance >= w->instance && is_purged(w->purges)) {

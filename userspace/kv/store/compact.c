@@ -58,6 +58,7 @@ void history_compact(struct store *s, int64_t revision)
 	for (c = changes_from(s, s->state.compacted); c < end; c++)
 		s->bytes -= cost_dead(s, c, revision) - cost_dead(s, c, s->state.compacted);
 	s->state.compacted = revision;
+	disk_note_compaction(s->disk);
 	/* E16: a reader may hold back as many old values as a deletion of all keys can make. */
 	compaction_bound_holds(s, s->state.quota);
 }

@@ -209,15 +209,17 @@ void disk_discard(struct disk *d, struct place at)
 	buffer_add(&d->dead.queue, &at, sizeof(at));
 }
 
-void disk_note_restored(struct disk *d)
+void disk_note_compaction(struct disk *d)
 {
-	d->plan.flushed.dead = d->dead.queue.length;
+	plan_note_dead(&d->plan, d->dead.queue.length);
+	d->plan.compactions++;
 }
 
 void disk_delete_discarded(struct disk *d)
 {
 	size_t i;
 
+	disk_note_compaction(d);
 	for (i = 0; i < places_count(&d->dead.queue); i++)
 		disk_delete(d, place_label(places_of(&d->dead.queue)[i]));
 	buffer_free(&d->dead.queue);
@@ -483,7 +485,9 @@ static void write_position(struct writing *w, struct position at)
 static struct stop stop_here(struct disk *d, struct position at, uint32_t version, bool holds_dead)
 {
 	d->edits.is_open = false;
-	return (struct stop){ at, version, holds_dead, d->edits.count, d->dead.queue.length };
+	return (struct stop){
+		at, version, holds_dead, d->edits.count, d->dead.queue.length, d->plan.compactions,
+	};
 }
 
 static void aim_at(struct disk *d, struct stop goal)
@@ -499,22 +503,26 @@ void disk_seal(struct disk *d, struct position at, uint32_t version, bool holds_
 	layers_drop(&d->sealed, d->sealed.count);
 	d->sealed = layers_share(&d->edits);
 	d->is_narrowed = false;
+	plan_note_dead(&d->plan, d->dead.queue.length);
 	if (d->plan.attempt == ATTEMPT_WHOLE)
 		d->dead.taken = 0;
 	aim_at(d, stop_here(d, at, version, holds_dead));
 }
 
-/* Each stop begins a layer, which reads must search. The growing gap allows 90 in 64 MiB. */
-bool disk_takes_stop(const struct disk *d)
-{
-	return layers_size_from(&d->edits, plan_last(&d->plan)->layers) >=
-	       plan_count(&d->plan) * STOP_GAP;
-}
-
+/*
+ * Each stop begins a layer, which reads must search. So the last stop moves here if few edits then
+ * lead to it. The growing gap allows about 128 stops in 64 MiB.
+ */
 void disk_add_stop(struct disk *d, struct position at, uint32_t version, bool holds_dead)
 {
-	const struct stop stop = stop_here(d, at, version, holds_dead);
+	const size_t first = plan_last(&d->plan, 1)->layers;
+	struct stop stop;
 
+	if (layers_size_from(&d->edits, first) < plan_count(&d->plan) * STOP_GAP) {
+		d->plan.stops.length -= sizeof(stop);
+		layers_join(&d->edits, first);
+	}
+	stop = stop_here(d, at, version, holds_dead);
 	buffer_add(&d->plan.stops, &stop, sizeof(stop));
 }
 
@@ -678,7 +686,7 @@ void disk_settle(struct disk *d)
 		settle_written(d);
 	layers_drop(&d->sealed, d->sealed.count);
 	/* Each seal has begun a layer, and a disk may be full for days. */
-	layers_join(&d->edits, plan_last(&d->plan)->layers);
+	layers_join(&d->edits, plan_last(&d->plan, 0)->layers);
 }
 
 size_t disk_unflushed(const struct disk *d)

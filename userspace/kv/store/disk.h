@@ -84,7 +84,6 @@ bool disk_write(struct disk *d);
 void disk_settle(struct disk *d);
 /* Lets a later commit end with the changes so far, see plan.h. */
 void disk_add_stop(struct disk *d, struct position at, uint32_t version, bool holds_dead);
-bool disk_takes_stop(const struct disk *d);
 /* May follow disk_seal(), and chooses fewer changes if room is short. Returns their position. */
 struct position disk_narrow(struct disk *d);
 /* The last commit has left out changes, or has failed, and the next one would try something new. */
@@ -94,7 +93,7 @@ int disk_lack(const struct disk *d);
 /* The bytes that the changes take in memory. */
 size_t disk_unflushed(const struct disk *d);
 
-/* The record must exist. Its bytes are valid until the next disk_settle(). */
+/* The record must exist. Its bytes are valid until the next disk_settle() or stop. */
 struct bytes disk_get(struct disk *d, struct label label);
 void disk_put(struct disk *d, struct label at, struct bytes record);
 void disk_delete(struct disk *d, struct label label);
@@ -103,8 +102,8 @@ bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
 
 /* Hides a dead change from walks and snapshots. Each commit deletes a bounded number of them. */
 void disk_discard(struct disk *d, struct place at);
-/* All that are discarded so far were dead in the last commit. */
-void disk_note_restored(struct disk *d);
+/* Changes that are discarded from here on may be alive in the states so far. */
+void disk_note_compaction(struct disk *d);
 /* Deletes them all with the next commit, so that their labels can be used again. */
 void disk_delete_discarded(struct disk *d);
 bool disk_has_discarded(const struct disk *d);

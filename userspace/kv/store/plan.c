@@ -12,9 +12,20 @@ size_t plan_count(const struct plan *p)
 	return p->stops.length / sizeof(struct stop);
 }
 
-const struct stop *plan_last(const struct plan *p)
+const struct stop *plan_last(const struct plan *p, size_t later)
 {
-	return plan_count(p) ? &stops_of(p)[plan_count(p) - 1] : &p->flushed;
+	return plan_count(p) > later ? &stops_of(p)[plan_count(p) - 1 - later] : &p->flushed;
+}
+
+void plan_note_dead(struct plan *p, size_t length)
+{
+	size_t i;
+
+	if (p->flushed.compactions == p->compactions)
+		p->flushed.dead = length;
+	for (i = 0; i < plan_count(p); i++)
+		if (stops_of(p)[i].compactions == p->compactions)
+			stops_of(p)[i].dead = length;
 }
 
 const struct stop *plan_choose(struct plan *p, bool is_tight, bool reuses_pages)

@@ -16,6 +16,7 @@ struct stop {
 	bool holds_dead;	/* some of its dead records are not among @dead */
 	size_t layers;		/* so many of the oldest layers of edits lead to it */
 	size_t dead;		/* bytes at the front of &dead.queue that are dead in it */
+	uint64_t compactions;	/* &plan.compactions at its time */
 };
 
 /* If an attempt finds no room, the next one follows. */
@@ -31,11 +32,15 @@ struct plan {
 	struct stop flushed;	/* the last commit that has settled */
 	struct buffer stops;	/* later ones, the oldest first */
 	enum attempt attempt;
+	uint64_t compactions;	/* since the file was opened */
 	int lack;		/* see disk_lack() */
 };
 
 size_t plan_count(const struct plan *p);
-const struct stop *plan_last(const struct plan *p);
+/* Returns the stop that has so many later ones, or else &plan.flushed. */
+const struct stop *plan_last(const struct plan *p, size_t later);
+/* The queue has @length bytes. They are all dead in each state that has the last compaction. */
+void plan_note_dead(struct plan *p, size_t length);
 /* Returns NULL for all changes. @is_tight says that they may not fit. */
 const struct stop *plan_choose(struct plan *p, bool is_tight, bool reuses_pages);
 /* The file has @written, and the queue has lost @purged bytes. */

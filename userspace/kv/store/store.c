@@ -75,7 +75,6 @@ struct store *store_open(struct disk *disk)
 	leases_init(s);
 	accounts_init(s);
 	if (disk_walk(disk, label_of(LABEL_ALARM, 0, 0), restore, s)) {
-		disk_note_restored(disk);
 		note_sealed(s);
 		return s;
 	}
@@ -130,8 +129,6 @@ void store_seal(struct store *s, struct position at)
 
 void store_add_stop(struct store *s, struct position at)
 {
-	if (!disk_takes_stop(s->disk))
-		return;
 	store_record(s);
 	note_sealed(s);
 	disk_add_stop(s->disk, at, (uint32_t)s->state.format, holds_dead(s));

@@ -1017,6 +1017,64 @@ static void e17_the_file_has_the_state_of_its_position_whichever_attempts_fail(v
 	check(at_stops > 3 && lacks > 3);
 }
 
+static void put_long_values(struct replica *r, int count)
+{
+	while (count--)
+		check(!apply(r, PUT("%d", "%s"), count, filler(3000)));
+}
+
+static void compact_with_stop(struct replica *r)
+{
+	check(!apply(r, "{compact:{revision:%" PRId64 "}}", r->store->state.revision));
+	store_add_stop(r->store, (struct position){ r->last.instance });
+}
+
+/* Commits as the server does, while the file may grow only a little. */
+static bool fits(struct replica *r)
+{
+	struct disk *d = r->store->disk;
+	const size_t limit = disk_size(d) + 128 * KIB;
+
+	do {
+		store_seal(r->store, (struct position){ r->last.instance });
+		disk_narrow(d);
+		write_within(d, limit);
+		disk_settle(d);
+	} while (disk_is_midway(d));
+	return !disk_lack(d) && !disk_unflushed(d);
+}
+
+static void e17_a_compaction_soon_after_another_makes_room(void)
+{
+	struct replica *r = begin();
+	int i;
+
+	for (i = 0; i < 200; i++)
+		check(!apply(r, PUT("old", "%s"), filler(3000)));
+	replica_commit(r);
+	check(!apply(r, "{compact:{revision:2}}"));
+	store_add_stop(r->store, (struct position){ r->last.instance });
+	compact_with_stop(r);
+	put_long_values(r, 100);
+	check(fits(r));
+}
+
+static void e17_the_end_of_a_hold_makes_room(void)
+{
+	struct replica *r = begin();
+	struct hold hold = { .store = NULL };
+
+	put_long_values(r, 200);
+	check(hold_set(&hold, r->store, r->store->state.revision));
+	check(!apply(r, "{delete_range:{" ALL "}}"));
+	compact_with_stop(r);
+	replica_commit(r);
+	put_long_values(r, 100);
+	check(!fits(r));
+	hold_drop(&hold);
+	check(fits(r));
+}
+
 static void e17_futile_attempts_take_no_memory(void)
 {
 	struct replica *r = begin();
@@ -1309,6 +1367,8 @@ int main(void)
 	run(e17_a_commit_has_only_what_was_sealed);
 	run(e17_the_file_has_the_state_of_its_position_whichever_attempts_fail);
 	run(e17_futile_attempts_take_no_memory);
+	run(e17_a_compaction_soon_after_another_makes_room);
+	run(e17_the_end_of_a_hold_makes_room);
 	run(e17_no_damaged_page_passes_for_sound);
 	run(long_keys_keep_their_order);
 	run(an_import_keeps_revisions_and_serves_nothing_before_its_end);
