@@ -76,6 +76,7 @@ def full_server_answers_and_keeps_its_position() -> None:
         fill(server, 10, 100_000)
         await_full(server)
         assert FULL in server.call("Status")["errors"][0] and server.is_ready()
+        assert "MiB of changes" in faults(server) and "newest values" in faults(server)
         assert "No space left" in refuses(8, None, server.call, "Defragment").text
         wait_for(lambda: shutil.disk_usage(server.data).free > MIB // 8)
         for more, number in enumerate((signal.SIGKILL, signal.SIGTERM), 1):

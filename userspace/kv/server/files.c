@@ -280,10 +280,14 @@ const char *files_lack(void)
 {
 	const int lack = open_lack || !server.store ? open_lack : disk_lack(server.store->disk);
 	static char text[PAXOSNL_REPORT_MAX];
+	char what[48] = "the store";
 
 	if (!lack)
 		return NULL;
-	snprintf(text, sizeof(text), "the disk is full, with no room for the store in %.130s: %s",
+	if (!open_lack)
+		snprintf(what, sizeof(what), "about %zu MiB of changes",
+			 (size_t)(disk_unflushed(server.store->disk) / MIB + 1));
+	snprintf(text, sizeof(text), "the disk is full, with no room for %s in %.130s: %s", what,
 		 paths[DIRECTORY], strerror(lack));
 	return text;
 }

@@ -29,7 +29,8 @@ static const struct {
 		"back up the keys with \"etcdctl snapshot save FILE\", and restart the server"
 	},
 	[NO_ROOM] = { PAXOSNL_HEALTH_FAULT, "cannot write: ",
-		FREE ", or enlarge it; the server then goes on by itself" },
+		FREE ", or enlarge it; the server then goes on by itself; deleting and compacting help only if they take the newest values, which wait for the disk"
+	},
 	[NO_ROOM_TO_LOAD] = { PAXOSNL_HEALTH_FAULT, "cannot rebuild its store without ", FREE },
 	[NO_ROOM_TO_REBUILD] = { PAXOSNL_HEALTH_WARNING, "could not rebuild its store without ",
 		FREE },
@@ -42,7 +43,7 @@ static const struct {
 		"run \"paxos-kv --set quota=SIZE\", or delete keys and compact; then run \"etcdctl alarm disarm\""
 	},
 	[SHORT_OF_ROOM] = { PAXOSNL_HEALTH_WARNING, "is short of disk space for its store: ",
-		"free or enlarge the disk of store.mdb, or run \"etcdctl compact\"; if you delete keys, do so in parts and compact after each"
+		"free or enlarge the disk of store.mdb, or run \"etcdctl compact N\" with the revision from \"paxos-kv --show\"; if you delete keys, do so in parts and compact after each"
 	},
 };
 
