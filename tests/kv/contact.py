@@ -236,6 +236,27 @@ def expiry_is_a_warning_and_then_an_alarm() -> None:
         wait_for(lambda: health_is(0, "expires at"))
 
 
+def lifetime_has_a_start_and_ends_with_the_issuer() -> None:
+    issue("middle", extensions=AUTHORITY, valid=(-100, 5000))
+    issue("live", "middle", valid=(3000, 10_000))
+    with open("live.pem", "a") as chain:
+        chain.write(pathlib.Path("middle.pem").read_text())
+    with serving("live") as (server, _):
+        assert server.metric(EXPIRY) == end_of("middle")
+        assert not server.is_ready("/health") and "becomes valid only at" in server.said()
+
+
+def expired_certificate_hides_no_lack_of_room() -> None:
+    issue("live", valid=(-100, -50))
+    with Group(1, start=False) as group, contextlib.ExitStack() as stack:
+        group[1].data.mkdir()
+        output(["mount", "-t", "tmpfs", "-o", "size=16M", "none", group[1].data])
+        stack.callback(output, ["umount", "--lazy", group[1].data])
+        group[1].start("--listen", "https://127.0.0.1:0", "--cert", "live.pem", "--key", "key")
+        wait_for(lambda: b"UTC; it also is short of disk space" in group.ctl(
+            1, "-j", "group", "health", "demo", "skip-alarms", check=False).stdout)
+
+
 def error_names_the_bad_file():
     output("openssl genpkey -algorithm ed25519 -out wrong".split())
     for cert, key, authority, text in (
@@ -261,4 +282,5 @@ with tempfile.TemporaryDirectory() as home:
               refused_client_is_logged_with_address_and_cause,
               early_certificate_is_taken_once_it_is_valid, renewal_is_taken_once_it_is_good,
               only_a_signal_reads_the_authority, key_from_a_pipe_is_read_once,
-              expiry_is_a_warning_and_then_an_alarm, error_names_the_bad_file])
+              expiry_is_a_warning_and_then_an_alarm, lifetime_has_a_start_and_ends_with_the_issuer,
+              expired_certificate_hides_no_lack_of_room, error_names_the_bad_file])

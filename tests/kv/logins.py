@@ -722,7 +722,11 @@ def u7_passwords_for_metrics_share_the_limit_of_logins() -> None:
             connection.connect()
         for connection in crowd:
             connection.request("GET", "/metrics", headers=client.headers())
-        wait_for(lambda: "logins" in group[1].refusals())
+        waiting, status = {each.sock: each for each in crowd}, 200
+        while status == 200:
+            answered = select.select(waiting, [], [], PATIENCE)[0][0]
+            status = waiting.pop(answered).getresponse().status
+        assert status == 429 and "logins" in group[1].refusals()
         assert outside.json().request("/readyz")[0] == 200
 
 

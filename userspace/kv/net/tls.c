@@ -25,6 +25,7 @@ struct credentials {
 	gnutls_certificate_credentials_t *namesakes;
 	unsigned int n_namesakes;
 	time_t begins, ends;
+	time_t issuer_ends;	/* 0 = the file has no intermediate issuer */
 	bool has_authority;
 	struct buffer authority;	/* in PEM, for the credentials of a renewal */
 	unsigned int users;
@@ -76,6 +77,19 @@ static bool read_file(const char *what, const char *path, gnutls_datum_t *pem)
 	return false;
 }
 
+/* Clients have their own copy of a root, and often a way around the higher links of a chain. */
+static time_t end_of_issuer(const gnutls_x509_crt_t *chain, unsigned int length)
+{
+	time_t end = 0;
+	unsigned int i;
+
+	for (i = 1; i < length; i++)
+		if (gnutls_x509_crt_check_issuer(chain[0], chain[i]) &&
+		    !gnutls_x509_crt_check_issuer(chain[i], chain[i]))
+			end = MAX(end, gnutls_x509_crt_get_expiration_time(chain[i]));
+	return end;
+}
+
 static bool read_dates(struct credentials *c, const char *path, const gnutls_datum_t *pem)
 {
 	gnutls_x509_crt_t *chain;
@@ -89,6 +103,7 @@ static bool read_dates(struct credentials *c, const char *path, const gnutls_dat
 	}
 	c->begins = gnutls_x509_crt_get_activation_time(chain[0]);
 	c->ends = gnutls_x509_crt_get_expiration_time(chain[0]);
+	c->issuer_ends = end_of_issuer(chain, length);
 	free_list(chain, length);
 	return true;
 }
@@ -291,7 +306,7 @@ bool tls_served_dates(time_t *begins, time_t *ends)
 	if (!served)
 		return false;
 	*begins = latest->begins;
-	*ends = latest->ends;
+	*ends = latest->issuer_ends ? MIN(latest->ends, latest->issuer_ends) : latest->ends;
 	return true;
 }
 

@@ -9,12 +9,12 @@
 #define NOTICE_SHARE	4	/* of the lifetime; jobs usually renew when a third is left */
 
 static enum validity validity;
-static char notice[64];
+static char notice[80];
 
 static enum validity validity_at(time_t now, time_t begins, time_t ends)
 {
-	if (now >= ends)
-		return CERTIFICATE_EXPIRED;
+	if (now < begins || now >= ends)
+		return CERTIFICATE_INVALID;
 	if (ends - now <= MIN((ends - begins) / NOTICE_SHARE, NOTICE_MAX))
 		return CERTIFICATE_EXPIRING;
 	return CERTIFICATE_GOOD;
@@ -23,8 +23,9 @@ static enum validity validity_at(time_t now, time_t begins, time_t ends)
 void certificate_tick(void)
 {
 	const enum validity before = validity;
+	const char *verb;
 	static unsigned int ticks;
-	time_t begins, ends;
+	time_t now, begins, ends;
 	char date[32] = "";
 	struct tm parts;
 
@@ -32,13 +33,14 @@ void certificate_tick(void)
 		tls_renew();
 	if (!tls_served_dates(&begins, &ends))
 		return;
-	validity = validity_at(time(NULL), begins, ends);
+	now = time(NULL);
+	validity = validity_at(now, begins, ends);
 	if (validity == CERTIFICATE_GOOD)
 		return;
-	if (gmtime_r(&ends, &parts))
+	verb = now < begins ? "becomes valid only" : now < ends ? "expires" : "expired";
+	if (gmtime_r(now < begins ? &begins : &ends, &parts))
 		strftime(date, sizeof(date), "%F %T UTC", &parts);
-	snprintf(notice, sizeof(notice), "a certificate that %s at %s",
-		 validity == CERTIFICATE_EXPIRED ? "expired" : "expires", date);
+	snprintf(notice, sizeof(notice), "a certificate that %s at %s", verb, date);
 	if (validity != before)
 		say("the server has %s: " RENEW_CERTIFICATE, notice);
 }

@@ -53,9 +53,9 @@ static void send_health(struct call *call, const char *failure)
 
 	if (reason == error_text(ERR_NO_LEADER))
 		reason = "RAFT NO LEADER";
-	if (!reason && certificate_validity() == CERTIFICATE_EXPIRED &&
+	if (!reason && certificate_validity() == CERTIFICATE_INVALID &&
 	    !has_parameter(call, "exclude", "CERTIFICATE"))
-		reason = "ALARM CERTIFICATE: the server's certificate has expired";
+		reason = "ALARM CERTIFICATE: it has expired, or is not valid yet";
 	if (has_alarm(KV__ALARM__TYPE__NOSPACE) && !has_parameter(call, "exclude", "NOSPACE"))
 		reason = "ALARM NOSPACE";
 	if (has_alarm(KV__ALARM__TYPE__CORRUPT) && !has_parameter(call, "exclude", "CORRUPT"))

@@ -10,7 +10,7 @@
 
 enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, CORRUPT, FULL, SHORT_OF_ROOM,
-	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, PAST_EXPIRY, NEAR_EXPIRY,
+	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, OUT_OF_DATE, NEAR_EXPIRY,
 };
 
 static const struct {
@@ -34,7 +34,7 @@ static const struct {
 	[NO_ROOM_TO_LOAD] = { PAXOSNL_HEALTH_FAULT, "cannot rebuild its store without ", FREE },
 	[NO_ROOM_TO_REBUILD] = { PAXOSNL_HEALTH_WARNING, "could not rebuild its store without ",
 		FREE },
-	[PAST_EXPIRY] = { PAXOSNL_HEALTH_ALARM, "has ", RENEW },
+	[OUT_OF_DATE] = { PAXOSNL_HEALTH_ALARM, "has ", RENEW },
 	[NEAR_EXPIRY] = { PAXOSNL_HEALTH_WARNING, "has ", RENEW },
 	[CORRUPT] = { PAXOSNL_HEALTH_FAULT, "has the alarm CORRUPT",
 		"compare the servers with \"etcdctl endpoint hashkv --cluster\"; if one differs from a majority that agrees, stop that server, move its store.mdb and its node's file \"snapshot\" away, and start it; then run \"etcdctl alarm disarm\""
@@ -57,6 +57,22 @@ bool has_alarm(Kv__Alarm__Type type)
 	return false;
 }
 
+static enum state state_of_room(void)
+{
+	if (room_shortage())
+		return SHORT_OF_ROOM;
+	return !files_are_packing() && load_coming_shortage() ? NO_ROOM_TO_REBUILD : WORKS;
+}
+
+static enum state state_of_certificate(void)
+{
+	const enum validity validity = certificate_validity();
+
+	if (validity == CERTIFICATE_GOOD)
+		return WORKS;
+	return validity == CERTIFICATE_INVALID ? OUT_OF_DATE : NEAR_EXPIRY;
+}
+
 static enum state state_of(const char *trouble)
 {
 	if (trouble && load_shortage())
@@ -73,13 +89,9 @@ static enum state state_of(const char *trouble)
 		return CORRUPT;
 	if (has_alarm(KV__ALARM__TYPE__NOSPACE))
 		return FULL;
-	if (certificate_validity() == CERTIFICATE_EXPIRED)
-		return PAST_EXPIRY;
-	if (room_shortage())
-		return SHORT_OF_ROOM;
-	if (!files_are_packing() && load_coming_shortage())
-		return NO_ROOM_TO_REBUILD;
-	return certificate_validity() == CERTIFICATE_EXPIRING ? NEAR_EXPIRY : WORKS;
+	if (state_of_certificate() == OUT_OF_DATE)
+		return OUT_OF_DATE;
+	return state_of_room() ? : state_of_certificate();
 }
 
 static const char *detail_of(enum state state, const char *trouble)
@@ -98,7 +110,7 @@ static const char *detail_of(enum state state, const char *trouble)
 		return load_shortage();
 	case NO_ROOM_TO_REBUILD:
 		return load_coming_shortage();
-	case PAST_EXPIRY:
+	case OUT_OF_DATE:
 	case NEAR_EXPIRY:
 		return certificate_notice();
 	default:
@@ -111,15 +123,18 @@ void report_health(const char *trouble, bool only_news)
 	static enum state reported;
 	const enum state state = state_of(trouble);
 	char text[PAXOSNL_REPORT_MAX + 1];
-	const char *also;
+	enum state also;
 
 	if (only_news && state == reported)
 		return;
 	reported = state;
-	/* A handle has one report, and another lasting one must not hide the date. */
-	also = state == PAST_EXPIRY || state == NEAR_EXPIRY ? NULL : certificate_notice();
-	snprintf(text, sizeof(text), "paxos-kv %s%s%s%s", reports[state].text,
-		 detail_of(state, trouble) ? : "", also ? "; it also has " : "", also ? : "");
+	snprintf(text, sizeof(text), "paxos-kv %s%s", reports[state].text,
+		 detail_of(state, trouble) ? : "");
+	/* A handle has one report, and these states may last for weeks. */
+	also = state == state_of_certificate() ? state_of_room() : state_of_certificate();
+	if (also != WORKS)
+		snprintf(text + strlen(text), sizeof(text) - strlen(text), "; it also %s%s",
+			 reports[also].text, detail_of(also, trouble) ? : "");
 	if (paxosnl_log_report(server.log, reports[state].level, text, reports[state].remedy))
 		group_complain(paxosnl_log_error(server.log));
 }

@@ -391,7 +391,7 @@ void watches_count(size_t *all, size_t *behind);
 #define RENEW_CERTIFICATE	"renew the files of --cert and --key"
 
 /* At the last tick. A server without TLS counts as good. */
-enum validity { CERTIFICATE_GOOD, CERTIFICATE_EXPIRING, CERTIFICATE_EXPIRED };
+enum validity { CERTIFICATE_GOOD, CERTIFICATE_EXPIRING, CERTIFICATE_INVALID };
 enum validity certificate_validity(void);
 /* Names the certificate and its end, or returns NULL if it is good. */
 const char *certificate_notice(void);
