@@ -124,7 +124,7 @@ static void close_questions(struct paxos_core *core, u64 serial, u64 point, stru
 		paxos_question_send(nodes & -nodes, &answer, ob);
 		all->relayed &= ~(nodes & -nodes);
 	}
-	/* A question that nobody keeps gets its own answer, unless a datagram is lost. */
+	/* A question that is not kept gets its own answer, unless a datagram is lost. */
 	if (serial > all->answered + 1 && !all->kept && !has_repeated(core))
 		core->repairs++;
 	all->answered = serial;
