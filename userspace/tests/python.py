@@ -447,7 +447,7 @@ def test_function_that_would_never_run_is_refused() -> None:
     at(0, sum_with(resume=lambda _: (0 for _ in range(2)))).close()
     with at(0, sum_with(apply=lambda *_: generator())) as log:
         assert list(log.execute(b'')) == list(log.read(generator)) == [None]
-        raises(TypeError, log.read, coroutine)
+        assert asyncio.run(log.read(coroutine)) is None
         raises(TypeError, log.submit(b'').add_done_callback, coroutine)
 
 

@@ -26,7 +26,7 @@ def _deferred_code(result: object) -> CodeType | None:
 
 
 def _refuse_result(name: str, result: object) -> None:
-    # Otherwise Python would also warn that nobody has awaited it.
+    # Otherwise Python would also warn that it was never awaited.
     if isinstance(result, CoroutineType):
         result.close()
     raise _refusal(name)

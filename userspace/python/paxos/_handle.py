@@ -413,8 +413,6 @@ class Handle:
         return self._begin(self.lib.paxosnl_log_resolve_begin, value, lambda *_: True, True)
 
     def read(self, function: Callable[[], T]) -> Future[Callable[[], T]]:
-        # The caller gets a generator as the result, and runs it.
-        _callbacks.check('function', function, may_yield=True)
         return self._begin(self.lib.paxosnl_log_barrier, (), lambda *_: capture(function))
 
     def durable(self, position: Position) -> None:
