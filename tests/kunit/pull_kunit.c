@@ -2,6 +2,7 @@
 /* P20, P35, P41: catching up in a stream, and the successor of a leader that resigns. */
 
 #include "cluster.h"
+#include "core/replica/catchup.h"
 #include "core/state/flow.h"
 #include "core/types/ballot.h"
 
@@ -172,6 +173,35 @@ static void streamed_vote_is_not_chosen(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 1);
 }
 
+static void source_that_repeats_known_values_is_not_late(struct kunit *test)
+{
+	struct cluster *c = pull_group(test, 0);
+	struct cluster_node *node = c->node[2];
+	const struct paxos_catchup *catchup = &node->core.catchup;
+	struct paxos_entry entry;
+	struct paxos_msg msg = { .type = PAXOS_WIRE_VALUES, .entry = &entry, .n_entries = 1 };
+	u8 bytes[8];
+	u64 last;
+	int i;
+
+	miss_values(c, 1, sizeof(bytes), 2);
+	last = node->core.log.prefix;
+	cluster_entry(&entry, last, paxos_log_find(&node->core.log, last)->chosen, bytes);
+	entry.chosen = true;
+	paxos_catchup_set_target(&node->core, 2, last + 1);
+	cluster_tick(node, node->core.now + 1);
+	msg.values.stream = true;
+	msg.values.asked = catchup->pull.stream;
+	KUNIT_ASSERT_NE(test, catchup->pull.stream, 0);
+	for (i = 0; i < 3; i++) {
+		cluster_receive(node, 2, &msg);
+		cluster_tick(node, node->core.now + catchup->retry_ms - 1);
+	}
+	KUNIT_EXPECT_EQ(test, catchup->pull.stream, msg.values.asked);
+	cluster_tick(node, node->core.now + 1);
+	KUNIT_EXPECT_NE(test, catchup->pull.stream, msg.values.asked);
+}
+
 /* Node 2 sends the bytes from @offset to @end of a long value, in @msg. */
 static enum paxos_reason send_part(struct cluster_node *node, struct paxos_msg *msg,
 				   struct paxos_value *value, u16 offset, u16 end, bool damaged)
@@ -332,6 +362,7 @@ static struct kunit_case pull_cases[] = {
 	KUNIT_CASE(lost_end_is_repaired_after_the_timeout),
 	KUNIT_CASE(trimmed_sources_are_not_asked_in_a_loop),
 	KUNIT_CASE(streamed_vote_is_not_chosen),
+	KUNIT_CASE(source_that_repeats_known_values_is_not_late),
 	KUNIT_CASE(damaged_part_is_not_learned),
 	KUNIT_CASE(accept_ends_a_streamed_value_unless_it_is_damaged),
 	KUNIT_CASE(vote_is_streamed_on_request_and_not_as_chosen),

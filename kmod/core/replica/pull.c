@@ -370,7 +370,8 @@ void paxos_pull_received(struct paxos_core *core, u8 from, const struct paxos_ms
 		p->timed = true;
 		p->next = max(p->next, min(e->instance + ends, p->upto + 1));
 		p->arrived++;
-		if (msg->entry[0].instance == p->have + 1)
+		/* A new source first repeats the values that the last one still had under way. */
+		if (msg->entry[0].instance <= p->have + 1)
 			paxos_pull_restart_timers(core);
 	}
 	if (taken < msg->n_entries)
