@@ -11,7 +11,8 @@
 sources_sum() (
 	set -o pipefail
 	cd "$top" && git ls-files -z --cached --others --exclude-standard -- Kbuild kmod uapi \
-		userspace tests/bench ':!userspace/'{man,python,tests} ':!tests/bench/limits.sh' |
+		userspace tests/{bench,vm} scripts/{module,unpack} \
+		':!userspace/'{man,python,tests} ':!tests/bench/limits.sh' |
 		sort -zu | xargs -0 sha256sum | sha256sum | cut -c 1-16
 )
 
@@ -37,11 +38,15 @@ figures_begin() {
 	read -ra names <<<"${list//$'\n'/ }"
 }
 
-# figures_end [PREFIX...]: a run of some rows only says which others are missing
+# figures_end MISSED_A_LIMIT [PREFIX...]: a run of some rows only says which others are missing
 figures_end() {
 	local said
 
-	if [ $# -gt 0 ]; then
+	if [ "$1" != 0 ]; then
+		echo "# no table is written: FIGURES=1 T='ROW\$' measures a row again"
+		return
+	fi
+	if [ $# -gt 1 ]; then
 		"$top/scripts/bench-tables" --missing <"$build/bench.json" |
 			xargs -r echo '# still to measure:'
 		return

@@ -185,8 +185,9 @@ figures() {
 }
 
 # check_limits FILE [all]: check the rows in FILE. With "all", each limit must have a row.
+# Returns 1 if a figure misses its limit.
 check_limits() {
-	local limit row figure relation bound found name got
+	local limit row figure relation bound found name got status missed=0
 
 	for limit in "${limits[@]}"; do
 		read -r row figure relation bound <<<"$limit"
@@ -202,7 +203,10 @@ check_limits() {
 			fi
 			[[ $got != null || $row != clients-* || -z ${SCENES:-} ]] || continue
 			[[ $got == [0-9]* ]] && awk "BEGIN { exit !($got $relation $bound) }"
-			result $? "$name: $figure is $got, limit $relation $bound"
+			status=$?
+			[ $status = 0 ] || missed=1
+			result $status "$name: $figure is $got, limit $relation $bound"
 		done <<<"$found"
 	done
+	return $missed
 }
