@@ -25,6 +25,7 @@ import time
 DIRECTORY, QEMU, KERNEL, PORT, DISKS, SEED, COUNT = sys.argv[1:]
 NODES = range(1, 1 + int(os.environ['MACHINES']))
 PATIENCE = 120      # seconds for each step
+GUEST_MS = 20_000 * PATIENCE    # a command's own timeout must not end it before is_overdue()
 GROUP = 'journal /dev/vda auth none window 64 window-bytes 131072 log-size 3145728 ' \
     'heartbeat 100 timeout 500 1000'
 
@@ -209,4 +210,4 @@ def boot(machines):
     """Start all machines with new journals, and initialize the group."""
     machines[0].boot_once()
     start(machines, 'paxosctl journal create /dev/vda size 16M')
-    machines[0].run(f'paxosctl group init g timeout {PATIENCE}000')
+    machines[0].run(f'paxosctl group init g timeout {GUEST_MS}')

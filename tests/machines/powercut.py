@@ -17,7 +17,7 @@ import random
 import sys
 import time
 
-from machine import COUNT, DIRECTORY, NODES, PATIENCE, SEED, Machine, boot, start, wait_until
+from machine import COUNT, DIRECTORY, GUEST_MS, NODES, SEED, Machine, boot, start, wait_until
 
 IN_FLIGHT = 18 // len(NODES)    # values of each client without an acknowledgement
 SAVES = 1 / 20      # share of the values that make the application save a snapshot
@@ -53,7 +53,7 @@ class Client:
     def __init__(self, machine: Machine) -> None:
         self.machine = machine
         self.waiting: list[str] = []
-        machine.run(f'(paxosctl propose g - timeout {PATIENCE}000 <>/client >&0 2>&0 & '
+        machine.run(f'(paxosctl propose g - timeout {GUEST_MS} <>/client >&0 2>&0 & '
                     'echo $! >/client.pid)')
 
     def note(self, answer: str) -> None:
@@ -123,7 +123,7 @@ def settle():
     that was acknowledged so far.
     """
     wait_until('equal logs', all_agree)
-    machines[0].run(f'paxosctl log barrier g timeout {PATIENCE}000')
+    machines[0].run(f'paxosctl log barrier g timeout {GUEST_MS}')
     wait_until('equal logs', all_agree)
 
 
@@ -143,7 +143,7 @@ def check_log(machine):
 
 def check_state(victims):
     """The application's state must contain every acknowledged value, trimmed or not."""
-    instance = int(victims[0].run(f'paxosctl propose g save timeout {PATIENCE}000').split()[1])
+    instance = int(victims[0].run(f'paxosctl propose g save timeout {GUEST_MS}').split()[1])
     for machine in victims:
         wait_until('a snapshot',
                    lambda: machine.show('snapshot show g')[0]['instance'] >= instance)
@@ -166,7 +166,7 @@ def check_failed_flush(machine):
     machine.faults = 'blkdebug:faults:'
     restart([machine])
     for i in range(40):
-        answer = machines[0].run(f'paxosctl propose g "put flush{i}" timeout {PATIENCE}000')
+        answer = machines[0].run(f'paxosctl propose g "put flush{i}" timeout {GUEST_MS}')
         acknowledged[int(answer.removeprefix('instance '))] = f'put flush{i}'
     wait_until('state failed', lambda: 'state failed' in machine.run('paxosctl group show g'))
     machine.power_off()
