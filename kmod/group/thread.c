@@ -59,6 +59,28 @@ static u32 cpu_time(void)
 	return (u32)data_race(current->se.sum_exec_runtime);
 }
 
+/*
+ * Count the CPU time since the last call. If a task keeps its CPU in the kernel after this thread
+ * was woken, the scheduler may bill that time to this thread. So count no more than it was @awake.
+ */
+static void count_use(struct paxos_thread *t, ktime_t awake)
+{
+	const u32 billed = cpu_time() - t->counted;
+
+	t->counted += billed;
+	t->used += min_t(ktime_t, billed, awake);
+}
+
+/* Like schedule(), for a thread that waits for work. */
+void paxos_thread_sleep(struct paxos_thread *t)
+{
+	const ktime_t awake = ktime_get() - t->woke_at;
+
+	schedule();
+	count_use(t, awake);
+	t->woke_at = ktime_get();
+}
+
 /* Only this setting and SCHED_NORMAL are the module's. Any other is an operator's, and stays. */
 static bool is_promoted(const struct task_struct *task)
 {
@@ -93,12 +115,14 @@ static void demote(struct paxos_thread *t, ktime_t until)
  */
 void paxos_thread_charge(struct paxos_thread *t)
 {
-	const ktime_t used = (u32)(cpu_time() - t->charged), now = ktime_get();
+	const ktime_t now = ktime_get();
 	struct repaid_at *cpu;
+	ktime_t used, at;
 	bool light;
-	ktime_t at;
 
-	t->charged += used;
+	count_use(t, now - t->woke_at);
+	used = t->used;
+	t->used = 0;
 	t->light_at = min(max(t->light_at, now - used) + LIGHT * used, now + NSEC_PER_SEC);
 	if (!is_promoted(current))
 		return;
@@ -192,7 +216,8 @@ void paxos_thread_raise(struct paxos_thread *t)
 	if (IS_ENABLED(CONFIG_BLOCK))
 		set_task_ioprio(current, IOPRIO_PRIO_VALUE(IOPRIO_CLASS_BE, 0));
 	promote(current);
-	t->charged = cpu_time();
+	t->counted = cpu_time();
+	t->woke_at = ktime_get();
 }
 
 /**

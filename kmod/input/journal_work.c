@@ -274,8 +274,9 @@ static void store_write_last(struct journal_store *store)
  * The thread freezes here. Otherwise it could write votes after a hibernation image was taken, and
  * the resumed node would not know these votes. P33b
  */
-static bool store_wait(struct paxos_group *group)
+static bool store_wait(struct journal_store *store)
 {
+	struct paxos_group *group = store->group;
 	bool due, dead;
 
 	for (;;) {
@@ -293,7 +294,7 @@ static bool store_wait(struct paxos_group *group)
 		spin_unlock_bh(&group->lock);
 		if (due)
 			return !dead;
-		schedule();
+		paxos_thread_sleep(&store->thread);
 	}
 }
 
@@ -308,7 +309,7 @@ static int store_run(void *data)
 	err = store_read(store);
 	store_report_read(group, err);
 	paxos_thread_raise(&store->thread);
-	while (!err && store_wait(group))
+	while (!err && store_wait(store))
 		err = store_write(store);
 	if (!err)
 		store_write_last(store);
