@@ -161,6 +161,7 @@ class Host(Machine):
     def check_drops(self):
         counters = self.counters()
         least, most = (0, 0) if self.version else (min(1, self.meetings), DROPS * self.meetings)
+        most += self.early.get('drop-type', 0)
         if not least <= counters['drop-type'] <= most:
             sys.exit(f'node {self.node} has drop-type {counters["drop-type"]}: '
                      f'expected {least} to {most}')
@@ -193,12 +194,14 @@ class Host(Machine):
         return files
 
     def count_early_drops(self):
-        """P41: until its HELLO arrives, the peers use tags and lengths that 193a4f17 lacks."""
+        """P41: until its HELLO arrives, peers use types, tags and lengths that 193a4f17 lacks."""
         for peer in others(self):
             wait_until('the restart', lambda: not peer.show(
                 f'member show g node {self.node}')[0].get('version'))
         counters = self.counters()
-        return {name: counters[name] for name in ('drop-tag', 'drop-large')}
+        early = {name: counters[name] for name in ('drop-type', 'drop-tag', 'drop-large')}
+        print(f'node {self.node} has dropped before its peers knew its release: {early}')
+        return early
 
     def start(self, release, files):
         self.install(release)
