@@ -34,6 +34,7 @@ GROUP = f'journal /dev/vda key {KEY} {SETTINGS} log-size 3145728 trim after-snap
 LENGTHS = [0] * 10 + [500] * 3 + [5000] * 2 + [32768]
 # A node asks a peer for its version after 0, 1, 3, 7... seconds, and 193a4f17 drops each question.
 DROPS = 16          # for each start of either node, within the time limit of the test
+PINGS = 20          # from one peer in a second, at most
 INVALID = 'short version length padding field auth tag large bundle digest equivocation ' \
     'disagreement'.split()
 
@@ -193,7 +194,7 @@ class Host(Machine):
             wait_until('rmmod', lambda: self.succeeds('rmmod paxos'))
         return files
 
-    def count_early_drops(self):
+    def count_early_drops(self, started):
         """P41: until its HELLO arrives, peers use types, tags and lengths that 193a4f17 lacks."""
         for peer in others(self):
             wait_until('the restart', lambda: not peer.show(
@@ -201,6 +202,9 @@ class Host(Machine):
         counters = self.counters()
         early = {name: counters[name] for name in ('drop-type', 'drop-tag', 'drop-large')}
         print(f'node {self.node} has dropped before its peers knew its release: {early}')
+        most = len(others(self)) * (DROPS + int(PINGS * (time.monotonic() - started)))
+        if early['drop-type'] > most:
+            sys.exit(f'node {self.node} has drop-type {early["drop-type"]}: expected up to {most}')
         return early
 
     def start(self, release, files):
@@ -211,8 +215,9 @@ class Host(Machine):
             if any(before[name] != after[name] for name in before.keys() & after.keys()):
                 sys.exit(f'the releases differ in "{command}": {before}, {after}')
         self.run('paxosctl journal check /dev/vda')
+        started = time.monotonic()
         self.start_group()
-        self.early = {} if self.version else self.count_early_drops()
+        self.early = {} if self.version else self.count_early_drops(started)
         self.meetings = sum(bool(peer.version) for peer in others(self))
         for peer in others(self):
             peer.meetings += bool(self.version)
