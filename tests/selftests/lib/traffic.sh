@@ -33,10 +33,13 @@ outer() {
 	fi
 }
 
-# fragments NODE: the number of IP fragments that the node has made
+# fragments NODE...: the number of IP fragments that these nodes have made
 fragments() {
-	ip netns exec "n$1" nstat -asz IpFragCreates Ip6FragCreates |
-		awk '{ sum += $2 } END { print sum + 0 }'
+	local i
+
+	for i; do
+		ip netns exec "n$i" nstat -asz IpFragCreates Ip6FragCreates
+	done | awk '{ sum += $2 } END { print sum + 0 }'
 }
 
 # drop_trains NODE ingress|egress: the bridge drops packets of 2 KiB or more from or to this node
