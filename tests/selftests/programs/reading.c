@@ -289,10 +289,7 @@ static void stalled(void)
 	pthread_t thread;
 	void *failed;
 
-	if (faults.fd < 0) {
-		printf("skipped: no userfaultfd: %m\n");
-		return;
-	}
+	expect(faults.fd >= 0);
 	expect(!ioctl(faults.fd, UFFDIO_API, &(struct uffdio_api){ .api = UFFD_API }) &&
 	       !ioctl(faults.fd, UFFDIO_REGISTER, &range));
 	expect(!pthread_create(&thread, NULL, read_into, page) && poll(&faults, 1, PATIENCE) > 0);
