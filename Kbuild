@@ -82,6 +82,7 @@ paxos-core := \
 	kmod/core/wire/encode.o \
 	kmod/core/wire/liveness.o \
 	kmod/core/wire/replay.o \
+	kmod/core/wire/subject.o \
 	kmod/core/wire/tag.o
 
 paxos-kernel := \

@@ -33,10 +33,10 @@ static void account_step(const struct paxos_group *group, u64 prefix, u8 state)
 	if (core->log.prefix != prefix) {
 		paxos_stats_add(group->stats, PAXOS_COUNTER_DECIDED,
 				core->log.prefix - prefix);
-		trace_paxos_decided(group->id, prefix + 1, core->log.prefix);
+		trace_paxos_decided(group->id, prefix + 1, core->log.prefix, core->config.node);
 	}
 	if (core->state != state)
-		trace_paxos_state(group->id, core->state);
+		trace_paxos_state(group->id, core->state, core->config.node);
 }
 
 /**
@@ -304,7 +304,7 @@ static noinline void step_held(struct paxos_group *group, struct paxos_scratch *
 		}
 		paxos_stats_drop(group->stats, event.reason);
 		trace_paxos_drop(group->id, scratch->header.sender, event.reason,
-				 event.message.length);
+				 event.message.length, group->core.config.node);
 	} while (more && --n);
 }
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Tracepoints: received, sent and dropped messages, decided instances, and states. */
+/*
+ * Tracepoints: received, sent and dropped messages, decided instances, and states. Programs rely on
+ * the positions of arguments and fields, so add new ones at the end.
+ */
 #undef TRACE_SYSTEM
 #define TRACE_SYSTEM paxos
 
@@ -8,51 +11,48 @@
 
 #include <linux/tracepoint.h>
 
-#include "core/types/port.h"
+#include "core/types/ballot.h"
 #include "core/types/reason.h"
+#include "core/wire/subject.h"
 
-#define show_type(type)						\
-	__print_symbolic(type,					\
-			 { PAXOS_WIRE_HELLO,	"hello" },	\
-			 { PAXOS_WIRE_INIT,	"init" },	\
-			 { PAXOS_WIRE_PREPARE,	"prepare" },	\
-			 { PAXOS_WIRE_PROMISE,	"promise" },	\
-			 { PAXOS_WIRE_ACCEPT,	"accept" },	\
-			 { PAXOS_WIRE_ACCEPTED,	"accepted" },	\
-			 { PAXOS_WIRE_REFUSED,	"refused" },	\
-			 { PAXOS_WIRE_DECIDED,	"decided" },	\
-			 { PAXOS_WIRE_LEARN,	"learn" },	\
-			 { PAXOS_WIRE_VALUES,	"values" },	\
-			 { PAXOS_WIRE_FETCH,	"fetch" },	\
-			 { PAXOS_WIRE_FRAGMENT,	"fragment" },	\
-			 { PAXOS_WIRE_HEARTBEAT, "heartbeat" },	\
-			 { PAXOS_WIRE_BARRIER,	"barrier" },	\
-			 { PAXOS_WIRE_SUBMIT,	"submit" },	\
-			 { PAXOS_WIRE_ANY,	"any" },	\
-			 { PAXOS_WIRE_FAST_ACCEPT, "fast-accept" },	\
-			 { PAXOS_WIRE_FEATURES,	"features" },	\
-			 { PAXOS_WIRE_PING,	"ping" },	\
-			 { PAXOS_WIRE_LIVENESS,	"liveness" })
+#define PAXOS_TRACE_TYPES(T)			\
+	T(HELLO, "hello")			\
+	T(INIT, "init")				\
+	T(PREPARE, "prepare")			\
+	T(PROMISE, "promise")			\
+	T(ACCEPT, "accept")			\
+	T(ACCEPTED, "accepted")			\
+	T(REFUSED, "refused")			\
+	T(DECIDED, "decided")			\
+	T(LEARN, "learn")			\
+	T(VALUES, "values")			\
+	T(FETCH, "fetch")			\
+	T(FRAGMENT, "fragment")			\
+	T(HEARTBEAT, "heartbeat")		\
+	T(BARRIER, "barrier")			\
+	T(SUBMIT, "submit")			\
+	T(ANY, "any")				\
+	T(FAST_ACCEPT, "fast-accept")		\
+	T(FEATURES, "features")			\
+	T(PATH, "path")				\
+	T(PING, "ping")
 
-TRACE_DEFINE_ENUM(PAXOS_WIRE_HELLO);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_INIT);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_PREPARE);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_PROMISE);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_ACCEPT);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_ACCEPTED);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_REFUSED);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_DECIDED);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_LEARN);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_VALUES);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_FETCH);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_FRAGMENT);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_HEARTBEAT);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_BARRIER);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_SUBMIT);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_ANY);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_FAST_ACCEPT);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_FEATURES);
-TRACE_DEFINE_ENUM(PAXOS_WIRE_PING);
+#undef TYPE
+#define TYPE(name, text) TRACE_DEFINE_ENUM(PAXOS_WIRE_##name);
+PAXOS_TRACE_TYPES(TYPE)
+
+#undef TYPE
+#define TYPE(name, text) { PAXOS_WIRE_##name, text },
+#define show_type(type) \
+	__print_symbolic(type, PAXOS_TRACE_TYPES(TYPE) { PAXOS_WIRE_LIVENESS, "liveness" })
+
+/* Programs such as perf interpret these expressions, so they must call no function. */
+#define SUBJECT_FORMAT	"node=%u ballot=%llu.%llu%s instance=%llu entries=%u"
+#define SUBJECT_VALUES								\
+	__entry->node, __entry->ballot >> PAXOS_BALLOT_COUNTER_SHIFT,		\
+	(__entry->ballot >> PAXOS_BALLOT_NODE_SHIFT) & 0xffff,			\
+	__entry->ballot && !(__entry->ballot & 1) ? "-fast" : "",		\
+	__entry->instance, __entry->entries
 
 #define show_state(state)						\
 	__print_symbolic(state,						\
@@ -78,116 +78,147 @@ PAXOS_REASONS(X)
 	__print_symbolic(reason, PAXOS_REASONS(X) { PAXOS_REASON_COUNT, "none" })
 
 TRACE_EVENT(paxos_drop,
-	TP_PROTO(u32 group, u8 sender, enum paxos_reason reason, u32 bytes),
-	TP_ARGS(group, sender, reason, bytes),
+	TP_PROTO(u32 group, u8 sender, enum paxos_reason reason, u32 bytes, u8 node),
+	TP_ARGS(group, sender, reason, bytes, node),
 	TP_STRUCT__entry(
 		__field(u32, group)
 		__field(u32, bytes)
 		__field(int, reason)
 		__field(u8, sender)
+		__field(u8, node)
 	),
 	TP_fast_assign(
 		__entry->group = group;
 		__entry->bytes = bytes;
 		__entry->reason = reason;
 		__entry->sender = sender;
+		__entry->node = node;
 	),
-	TP_printk("group=%u sender=%u bytes=%u reason=%s",
+	TP_printk("group=%u sender=%u bytes=%u reason=%s node=%u",
 		  __entry->group, __entry->sender, __entry->bytes,
-		  show_reason(__entry->reason))
+		  show_reason(__entry->reason), __entry->node)
 );
 
 TRACE_EVENT(paxos_receive,
-	TP_PROTO(u32 group, u8 sender, u8 type, u32 bytes),
-	TP_ARGS(group, sender, type, bytes),
+	TP_PROTO(u32 group, u8 sender, u8 type, u32 bytes, u8 node,
+		 const struct paxos_msg *msg),
+	TP_ARGS(group, sender, type, bytes, node, msg),
 	TP_STRUCT__entry(
 		__field(u32, group)
 		__field(u32, bytes)
 		__field(u8, sender)
 		__field(u8, type)
+		__field(u8, node)
+		__field(u16, entries)
+		__field(u64, ballot)
+		__field(u64, instance)
 	),
 	TP_fast_assign(
+		const struct paxos_subject subject = paxos_wire_subject(msg);
+
 		__entry->group = group;
 		__entry->bytes = bytes;
 		__entry->sender = sender;
 		__entry->type = type;
+		__entry->node = node;
+		__entry->entries = subject.entries;
+		__entry->ballot = subject.ballot;
+		__entry->instance = subject.instance;
 	),
-	TP_printk("group=%u sender=%u type=%s bytes=%u",
+	TP_printk("group=%u sender=%u type=%s bytes=%u " SUBJECT_FORMAT,
 		  __entry->group, __entry->sender, show_type(__entry->type),
-		  __entry->bytes)
+		  __entry->bytes, SUBJECT_VALUES)
 );
 
 TRACE_EVENT(paxos_send,
-	TP_PROTO(u32 group, u8 to, u8 type, u32 bytes, int error),
-	TP_ARGS(group, to, type, bytes, error),
+	TP_PROTO(u32 group, u8 to, u8 type, u32 bytes, int error, u8 node,
+		 const struct paxos_msg *msg),
+	TP_ARGS(group, to, type, bytes, error, node, msg),
 	TP_STRUCT__entry(
 		__field(u32, group)
 		__field(u32, bytes)
 		__field(int, error)
 		__field(u8, to)
 		__field(u8, type)
+		__field(u8, node)
+		__field(u16, entries)
+		__field(u64, ballot)
+		__field(u64, instance)
 	),
 	TP_fast_assign(
+		const struct paxos_subject subject = paxos_wire_subject(msg);
+
 		__entry->group = group;
 		__entry->bytes = bytes;
 		__entry->error = error;
 		__entry->to = to;
 		__entry->type = type;
+		__entry->node = node;
+		__entry->entries = subject.entries;
+		__entry->ballot = subject.ballot;
+		__entry->instance = subject.instance;
 	),
-	TP_printk("group=%u to=%u type=%s bytes=%u error=%d",
+	TP_printk("group=%u to=%u type=%s bytes=%u error=%d " SUBJECT_FORMAT,
 		  __entry->group, __entry->to, show_type(__entry->type),
-		  __entry->bytes, __entry->error)
+		  __entry->bytes, __entry->error, SUBJECT_VALUES)
 );
 
 TRACE_EVENT(paxos_decided,
-	TP_PROTO(u32 group, u64 first, u64 upto),
-	TP_ARGS(group, first, upto),
+	TP_PROTO(u32 group, u64 first, u64 upto, u8 node),
+	TP_ARGS(group, first, upto, node),
 	TP_STRUCT__entry(
 		__field(u64, first)
 		__field(u64, upto)
 		__field(u32, group)
+		__field(u8, node)
 	),
 	TP_fast_assign(
 		__entry->first = first;
 		__entry->upto = upto;
 		__entry->group = group;
+		__entry->node = node;
 	),
-	TP_printk("group=%u first=%llu upto=%llu",
-		  __entry->group, __entry->first, __entry->upto)
+	TP_printk("group=%u first=%llu upto=%llu node=%u",
+		  __entry->group, __entry->first, __entry->upto, __entry->node)
 );
 
 /* A write to the journal has ended. */
 TRACE_EVENT(paxos_journal,
-	TP_PROTO(u32 group, u64 block, u32 blocks, int error),
-	TP_ARGS(group, block, blocks, error),
+	TP_PROTO(u32 group, u64 block, u32 blocks, int error, u8 node),
+	TP_ARGS(group, block, blocks, error, node),
 	TP_STRUCT__entry(
 		__field(u64, block)
 		__field(u32, group)
 		__field(u32, blocks)
 		__field(int, error)
+		__field(u8, node)
 	),
 	TP_fast_assign(
 		__entry->block = block;
 		__entry->group = group;
 		__entry->blocks = blocks;
 		__entry->error = error;
+		__entry->node = node;
 	),
-	TP_printk("group=%u block=%llu blocks=%u error=%d", __entry->group, __entry->block,
-		  __entry->blocks, __entry->error)
+	TP_printk("group=%u block=%llu blocks=%u error=%d node=%u", __entry->group, __entry->block,
+		  __entry->blocks, __entry->error, __entry->node)
 );
 
 TRACE_EVENT(paxos_state,
-	TP_PROTO(u32 group, u8 state),
-	TP_ARGS(group, state),
+	TP_PROTO(u32 group, u8 state, u8 node),
+	TP_ARGS(group, state, node),
 	TP_STRUCT__entry(
 		__field(u32, group)
 		__field(u8, state)
+		__field(u8, node)
 	),
 	TP_fast_assign(
 		__entry->group = group;
 		__entry->state = state;
+		__entry->node = node;
 	),
-	TP_printk("group=%u state=%s", __entry->group, show_state(__entry->state))
+	TP_printk("group=%u state=%s node=%u",
+		  __entry->group, show_state(__entry->state), __entry->node)
 );
 
 #endif /* _PAXOS_TRACE_H */

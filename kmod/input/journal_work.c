@@ -231,7 +231,7 @@ static int store_write(struct journal_store *store)
 		group->journal_size = paxos_ring_bytes(&j->ring);
 	paxos_histogram_add(&group->write_time, ended - began);
 	spin_unlock_bh(&group->lock);
-	trace_paxos_journal(group->id, block, n, err);
+	trace_paxos_journal(group->id, block, n, err, group->core.config.node);
 	if (err == -ESTALE)
 		pr_err("group %s: the journal's file was deleted or truncated, so this node stops voting: replace the journal\n",
 		       group->name);

@@ -218,7 +218,8 @@ static enum paxos_reason decode_and_step(struct arrival *a)
 	if (reason != PAXOS_REASON_OK)
 		return reason;
 	type = scratch->msg.type;
-	trace_paxos_receive(a->id, a->sender, type, a->bytes);
+	trace_paxos_receive(a->id, a->sender, type, a->bytes, a->group->core.config.node,
+			    &scratch->msg);
 	event.type = PAXOS_EVENT_MESSAGE;
 	event.message.header = &scratch->header;
 	event.message.msg = &scratch->msg;
@@ -264,7 +265,8 @@ static enum paxos_reason process_message(struct arrival *a, struct paxos_socket 
 static void count_drop(const struct arrival *a, enum paxos_reason reason)
 {
 	paxos_stats_drop(a->stats, reason);
-	trace_paxos_drop(a->id, a->sender, reason, a->bytes);
+	trace_paxos_drop(a->id, a->sender, reason, a->bytes,
+			 a->group ? a->group->core.config.node : 0);
 }
 
 /*

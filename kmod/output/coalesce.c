@@ -7,6 +7,7 @@
 #include "group/group.h"
 #include "group/scratch.h"
 #include "group/stats.h"
+#include "group/trace.h"
 #include "xmit.h"
 
 static struct paxos_coalesce *this_coalesce(void)
@@ -14,14 +15,33 @@ static struct paxos_coalesce *this_coalesce(void)
 	return &paxos_scratch()->coalesce;
 }
 
+/* An encrypted heartbeat is too long for a bundle, so the ballots can be read from the bytes. */
+static noinline void trace_bundle(const struct paxos_bundle *bundle, int err)
+{
+	const u8 *body = bundle->bytes + sizeof(struct paxos_wire_header);
+	struct paxos_msg msg = { .type = PAXOS_WIRE_HEARTBEAT };
+	struct paxos_wire_heartbeat wire;
+	u32 i;
+
+	for (i = 0; i < bundle->n; i++) {
+		const struct paxos_group *group = bundle->group[i];
+
+		memcpy(&wire, body + i * PAXOS_BUNDLE_UNIT, sizeof(wire));
+		msg.heartbeat.ballot = be64_to_cpu(wire.ballot);
+		trace_paxos_send(group->id, bundle->node[i], msg.type, PAXOS_BUNDLE_UNIT, err,
+				 group->core.config.node, &msg);
+	}
+}
+
 static void send_bundle(struct paxos_bundle *bundle)
 {
 	int err = paxos_xmit(bundle->socket, bundle->link, bundle->bytes, bundle->length);
 	u32 i;
 
+	if (trace_paxos_send_enabled())
+		trace_bundle(bundle, err);
 	for (i = 0; i < bundle->n; i++) {
-		paxos_xmit_account(bundle->group[i], bundle->node[i], PAXOS_WIRE_HEARTBEAT,
-				   PAXOS_BUNDLE_UNIT, err);
+		paxos_xmit_account(bundle->group[i], PAXOS_WIRE_HEARTBEAT, PAXOS_BUNDLE_UNIT, err);
 		if (i && !err)
 			paxos_stats_add(bundle->group[i]->stats, PAXOS_COUNTER_OUT_BUNDLED, 1);
 	}

@@ -354,7 +354,7 @@ static void remote_send(struct paxos_net *home, struct paxos_remote *remote, u64
 	spin_unlock(&remote->lock);
 	paxos_tag_seal_liveness(&remote->secret, bytes);
 	err = paxos_xmit(remote->key.socket, &remote->link, bytes, sizeof(bytes));
-	trace_paxos_send(0, 0, PAXOS_WIRE_LIVENESS, sizeof(bytes), err);
+	trace_paxos_send(0, 0, PAXOS_WIRE_LIVENESS, sizeof(bytes), err, 0, NULL);
 	paxos_stats_add(home->stats, err ? paxos_xmit_error(err) : PAXOS_COUNTER_OUT_LIVENESS, 1);
 }
 
@@ -443,7 +443,7 @@ enum paxos_reason paxos_remote_receive(struct paxos_socket *socket, const struct
 		reason = paxos_liveness_read(bytes, &msg);
 	if (reason != PAXOS_REASON_OK)
 		return reason;
-	trace_paxos_receive(0, 0, PAXOS_WIRE_LIVENESS, PAXOS_LIVENESS_SIZE);
+	trace_paxos_receive(0, 0, PAXOS_WIRE_LIVENESS, PAXOS_LIVENESS_SIZE, 0, NULL);
 	spin_lock(&remote->lock);
 	reason = paxos_liveness_receive(&remote->liveness, &own, &msg, now);
 	answer = paxos_liveness_needs_answer(&remote->liveness, &msg, now);

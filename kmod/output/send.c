@@ -12,6 +12,7 @@
 #include "group/group.h"
 #include "group/scratch.h"
 #include "group/stats.h"
+#include "group/trace.h"
 #include "group/train.h"
 #include "send.h"
 #include "xmit.h"
@@ -52,6 +53,13 @@ static size_t seal_message(struct paxos_group *group, struct paxos_scratch *scra
 	return length;
 }
 
+static void account_message(struct paxos_group *group, u8 to, const struct paxos_msg *msg,
+			    u32 length, int err)
+{
+	trace_paxos_send(group->id, to, msg->type, length, err, group->core.config.node, msg);
+	paxos_xmit_account(group, msg->type, length, err);
+}
+
 static void send_message(struct paxos_group *group, const struct paxos_out *out, const u8 *bytes,
 			 u32 length)
 {
@@ -68,7 +76,7 @@ static void send_message(struct paxos_group *group, const struct paxos_out *out,
 			continue;
 		if (link)
 			err = paxos_xmit(READ_ONCE(group->socket), link, bytes, length);
-		paxos_xmit_account(group, node, out->msg.type, length, err);
+		account_message(group, node, &out->msg, length, err);
 	}
 }
 
@@ -131,9 +139,8 @@ static void send_train_to(struct paxos_group *group, u64 to, bool whole,
 		paxos_stats_add(group->stats, PAXOS_COUNTER_OUT_SEGMENTED, end - out);
 	for (; out < end; bytes += size, out++) {
 		size = out->size + overhead;
-		paxos_xmit_account(group, __ffs64(to) + 1, out->msg.type, size,
-				   err == -EOPNOTSUPP ? paxos_xmit(socket, link, bytes, size) :
-							err);
+		account_message(group, __ffs64(to) + 1, &out->msg, size,
+				err == -EOPNOTSUPP ? paxos_xmit(socket, link, bytes, size) : err);
 	}
 }
 

@@ -18,7 +18,6 @@
 #include "group/pernet.h"
 #include "group/socket.h"
 #include "group/stats.h"
-#include "group/trace.h"
 #include "xmit.h"
 
 /* An IPv4 packet of this many bytes fits every path, even with the headers of a tunnel. */
@@ -426,18 +425,16 @@ enum paxos_counter paxos_xmit_error(int err)
 }
 
 /**
- * paxos_xmit_account - count and trace a message after an attempt to send it
+ * paxos_xmit_account - count a message after an attempt to send it
  * @group: the group
- * @node: id of the recipient
  * @type: enum paxos_wire_type
  * @length: length of the message in bytes
  * @err: result of paxos_xmit(), or -ENOENT if there is no link to the member
  *
  * Context: bottom halves off, RCU read side, without the group's lock.
  */
-void paxos_xmit_account(struct paxos_group *group, u8 node, u8 type, u32 length, int err)
+void paxos_xmit_account(struct paxos_group *group, u8 type, u32 length, int err)
 {
-	trace_paxos_send(group->id, node, type, length, err);
 	if (err)
 		paxos_stats_add(group->stats, paxos_xmit_error(err), 1);
 	else

@@ -2,6 +2,7 @@
 /* Tests of the wire format: encoding and decoding, and refusal of malformed datagrams. */
 
 #include "cluster.h"
+#include "wire/subject.h"
 
 #define HEADER		sizeof(struct paxos_wire_header)
 #define FLAGS_AT	offsetof(struct paxos_wire_header, flags)
@@ -655,6 +656,44 @@ static struct bed *new_bed_with(struct kunit *test, u8 type)
 		;
 	encode(test, bed, &samples[i]);
 	return bed;
+}
+
+static void subject_has_the_ballot_and_the_first_instance(struct kunit *test)
+{
+	static const struct {
+		u8 type;
+		u64 ballot;
+		u64 instance;
+	} want[] = {
+		{ PAXOS_WIRE_HELLO, 0, 0 },
+		{ PAXOS_WIRE_PREPARE, BALLOT, 4 },
+		{ PAXOS_WIRE_PROMISE, BALLOT, 4 },
+		{ PAXOS_WIRE_ACCEPT, BALLOT, 6 },
+		{ PAXOS_WIRE_ACCEPTED, BALLOT, 6 },
+		{ PAXOS_WIRE_REFUSED, BALLOT, 9 },
+		{ PAXOS_WIRE_DECIDED, BALLOT, 3 },
+		{ PAXOS_WIRE_LEARN, 0, 3 },
+		{ PAXOS_WIRE_VALUES, 0, 6 },
+		{ PAXOS_WIRE_HEARTBEAT, BALLOT, 0 },
+		{ PAXOS_WIRE_BARRIER, BALLOT, 0 },
+		{ PAXOS_WIRE_SUBMIT, BALLOT, 0 },
+		{ PAXOS_WIRE_ANY, BALLOT - 1, 3 },
+		{ PAXOS_WIRE_FAST_ACCEPT, BALLOT - 1, 4 },
+	};
+	unsigned int i;
+
+	for (i = 0; i < ARRAY_SIZE(want); i++) {
+		const char *name = paxos_wire_type_name(want[i].type);
+		struct bed *bed = new_bed_with(test, want[i].type);
+		struct paxos_subject subject;
+
+		KUNIT_ASSERT_EQ(test, decode(bed, bed->bytes, bed->length), PAXOS_REASON_OK);
+		subject = paxos_wire_subject(&bed->msg_out);
+		KUNIT_EXPECT_EQ_MSG(test, subject.ballot, want[i].ballot, "%s", name);
+		KUNIT_EXPECT_EQ_MSG(test, subject.instance, want[i].instance, "%s", name);
+		KUNIT_EXPECT_EQ_MSG(test, subject.entries, bed->msg.n_entries, "%s", name);
+	}
+	KUNIT_EXPECT_EQ(test, paxos_wire_subject(NULL).ballot, 0);
 }
 
 static void expect_entry(struct kunit *test, const struct paxos_entry *in,
@@ -1548,6 +1587,7 @@ static void message_without_a_type_has_no_size(struct kunit *test)
 
 static struct kunit_case wire_cases[] = {
 	KUNIT_CASE_PARAM(decode_returns_what_was_encoded, samples_gen_params),
+	KUNIT_CASE(subject_has_the_ballot_and_the_first_instance),
 	KUNIT_CASE_PARAM(truncated_message_is_refused, samples_gen_params),
 	KUNIT_CASE_PARAM(message_with_extra_bytes_is_refused, samples_gen_params),
 	KUNIT_CASE_PARAM(message_fits_a_buffer_of_its_size, samples_gen_params),
