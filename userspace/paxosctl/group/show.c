@@ -182,8 +182,13 @@ void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl
 				  sizeof(group->identity));
 		if (group->state != PAXOS_STATE_CONFIGURED)
 			print_number(p, "membership", "membership", group->membership);
-		print_ballot(p, "promised", "promised", group->promised);
-		print_ballot(p, "highest", "highest", group->highest);
+		print_break(p);
+		/* This field covers only a leader's phase 1, and no promise of Basic Paxos. */
+		if (group->promised)
+			print_ballot(p, "promised", "for all instances promised", group->promised);
+		else
+			print_text(p, "promises are per instance");
+		print_ballot(p, "highest", ", highest ballot", group->highest);
 	}
 	if (voters)
 		group_print_missing(p, group, voters);
