@@ -141,20 +141,23 @@ paxos-kernel := \
 
 paxos-objs-all := $(paxos-core) $(paxos-kernel)
 
+paxos-suites := $(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(src)/tests/kunit/*_kunit.c)))
+
 # The KUnit suites call functions that paxos.ko does not export. So with PAXOS_KUNIT, the
 # module's objects and the suites are linked into one module, paxos_kunit.ko.
 # "scripts/module --kunit" builds that module in a separate directory. paxos.ko and
 # paxos_kunit.ko cannot be loaded at the same time.
 ifdef PAXOS_KUNIT
-  ifndef CONFIG_KUNIT
-    $(error PAXOS_KUNIT needs a kernel with CONFIG_KUNIT)
-  endif
 obj-m += paxos_kunit.o
-paxos_kunit-y := $(paxos-objs-all) \
-	$(patsubst $(src)/%.c,%.o,$(sort $(wildcard $(src)/tests/kunit/*_kunit.c)))
+  ifdef CONFIG_KUNIT
+paxos_kunit-y := $(paxos-objs-all) $(paxos-suites)
+  else
+include $(src)/tests/kunit/stock/Kbuild
+  endif
 else
 obj-$(if $(KBUILD_EXTMOD),m,$(CONFIG_PAXOS)) += paxos.o
 paxos-y := $(paxos-objs-all)
+paxos-$(CONFIG_PAXOS_KUNIT_TEST) += $(paxos-suites)
 endif
 
 ccflags-y += -I$(src)/kmod -I$(src)/kmod/core -I$(src)/uapi

@@ -17,6 +17,7 @@ RUNS :=
 ALSO :=
 MAIN :=
 FIGURES :=
+JOIN :=
 export COMMAND :=
 
 ifneq ($(and $(word 2,[$(CURDIR)]),$(filter-out help clean,$(or $(MAKECMDGOALS),all))),)
@@ -24,56 +25,88 @@ $(error the path "$(CURDIR)" has a space, which make cannot handle: use a path w
 endif
 
 ktap = set -o pipefail; $(1) | scripts/ktap
+ticking_ktap = scripts/ticker bash -c 'set -o pipefail; "$$@" | scripts/ktap' - $(1)
 SHELL := bash
 
 .PHONY: help
 help:
 	@sed -n 's/^#: \?//p' $(firstword $(MAKEFILE_LIST))
 
-#: Most people need only these targets:
-#:
+#: Try it, without a change to your kernel
+#: ---------------------------------------
 
-#: make           build the module for the running kernel or for KDIR=DIR, the library, the tool and
-#:                paxos-kv; name what is missing; "make clean all WERROR=1" stops at any warning
-.PHONY: all
-all:
-	@scripts/build "$(KDIR)"
+#: make demo      see five nodes in a VM survive failures and a power cut
+.PHONY: demo
+demo:
+	@scripts/ticker scripts/demo
 
-#: make sandbox   build the tool, and show the counter on three nodes without the module;
-#:                COMMAND=bash runs a shell there
+#: make shell     type at three nodes on the real module, in a VM
+#:                NODES=5 gives five, and JOIN=1 a group from "cluster join";
+#:                COMMAND='...' runs without a terminal
+.PHONY: shell
+shell: export override COMMAND := $(value COMMAND)
+shell:
+	@scripts/shell "$$COMMAND"
+
+#: make kunit-qemu
+#:                run the KUnit suites in QEMU, on Debian's kernel;
+#:                T=PREFIX selects some, and SHORT=1 leaves out the slow ones
+.PHONY: kunit-qemu
+kunit-qemu:
+	@$(call ticking_ktap,scripts/kunit --qemu $(T))
+
+#: make check     run the main tests; ALSO="style html" adds parts
+.PHONY: check
+check:
+	@scripts/ticker scripts/check $(if $(ALSO),--also $(ALSO)) $(PARTS)
+
+#: make sandbox   run three nodes without the module or a VM, on any distribution;
+#:                COMMAND=bash gives a shell
 .PHONY: sandbox
 sandbox:
 	@scripts/sandbox "$$COMMAND"
 
-#: make demo      run five nodes in a virtual machine, and show that they survive failures and a
-#:                power cut
-.PHONY: demo
-demo:
-	@scripts/demo
+#:
+#: Build and install
+#: -----------------
+
+#: make           build the module for the running kernel or for KDIR=DIR, the
+#:                library and the programs; WERROR=1 stops at a warning
+.PHONY: all
+all:
+	@scripts/build "$(KDIR)"
 
 #: make deb       build the Debian packages into build/deb
 .PHONY: deb
 deb:
 	@scripts/deb
 
-#: make install   install the library, the tool and the module; the module is for the kernel in
-#:                KDIR, or else for the running kernel; DESTDIR=DIR installs below DIR; with
-#:                PREFIX=DIR, an ordinary user installs the library and the programs there
+#: make install   install what make builds; DESTDIR=DIR installs below DIR;
+#:                with PREFIX=DIR, an ordinary user installs all but the module
 .PHONY: install
 install:
 	@scripts/install "$(KDIR)" "$(DESTDIR)"
 
-#: make check     run the main tests, and print the totals; ALSO="style html" adds parts
-.PHONY: check
-check:
-	@scripts/check $(if $(ALSO),--also $(ALSO)) $(PARTS)
+#: make dkms-install
+#:                install the programs, and the module's source in /usr/src for "dkms install"
+.PHONY: dkms-install
+dkms-install:
+	@scripts/install --dkms "$(DESTDIR)"
 
-#: make kunit-qemu
-#:                run the unit tests in a kernel in QEMU, on two CPUs and with lockdep; T=PREFIX
-#:                selects some
-.PHONY: kunit-qemu
-kunit-qemu:
-	@$(call ktap,scripts/kunit --qemu $(T))
+#: make uninstall remove what "make install" has installed, for all kernels; stops no group
+.PHONY: uninstall
+uninstall:
+	@scripts/uninstall "$(DESTDIR)"
+	@$(MAKE) -s -C userspace uninstall DESTDIR="$(if $(DESTDIR),$$(realpath -m "$(DESTDIR)"))"
+
+#: make clean     remove build/
+.PHONY: clean
+clean:
+	rm -rf build
+
+#:
+#: Before a commit; CONTRIBUTING.md says which tests a change needs
+#: ----------------------------------------------------------------
 
 #: make style     run checkpatch, kernel-doc, codespell, shellcheck, flake8, mypy, yamllint,
 #:                mandoc, doc-check and scripts/tidy
@@ -81,26 +114,10 @@ kunit-qemu:
 style:
 	@$(call ktap,scripts/style)
 
-#:
-#: The other targets; CONTRIBUTING.md says which tests a change needs:
-#:
-
-#: make module    check that paxos.ko builds for the tested kernels; KDIR=DIR only builds it for one
-.PHONY: module
-module:
-	@$(call ktap,$(if $(KDIR),WERROR=$(or $(WERROR),0)) scripts/module $(KDIR))
-
-#: make oldest    build paxos.ko with the oldest headers that Debian serves of each series;
-#:                T="SERIES ..." selects some
-.PHONY: oldest
-oldest:
-	@$(call ktap,scripts/module --oldest $(T))
-
-#: make readme    test plain make as an ordinary user and on hosts that lack something, and commit a
-#:                value with the README's lines on Debian 12's oldest kernel
-.PHONY: readme
-readme:
-	@$(call ktap,tests/readme/start)
+#: make html      build the manual into build/html, and check its links
+.PHONY: html
+html:
+	@$(call ktap,scripts/html)
 
 #: make check-all run the tests, and print the totals; it leaves out soak, coverage, repeat, demo,
 #:                new inputs of fuzz, the kv test scale, and all of bench but SHORT=1 and MAIN=1;
@@ -108,7 +125,11 @@ readme:
 #:                unless RECORD=no
 .PHONY: check-all
 check-all:
-	@scripts/check --all $(PARTS)
+	@scripts/ticker scripts/check --all $(PARTS)
+
+#:
+#: Unit tests
+#: ----------
 
 #: make unit      run the core's unit tests in userspace, with ASan and UBSan; T=PREFIX selects
 #:                some, QUICK=1 builds without sanitizers
@@ -122,6 +143,82 @@ unit:
 kunit:
 	@$(call ktap,scripts/kunit $(T))
 
+#: make kunit-lockdep
+#:                like kunit-qemu, but compile a kernel with lockdep and fault injection first
+.PHONY: kunit-lockdep
+kunit-lockdep:
+	@$(call ticking_ktap,scripts/kunit --lockdep $(T))
+
+#: make userspace build the library and the tool, and run their tests that need no module
+.PHONY: userspace
+userspace:
+	@$(MAKE) -s -C userspace WERROR=1 all check
+
+#: make kv        test paxos-kv in the sandbox: compare it with etcd for COUNT=100000 requests of
+#:                SEED=1, and run etcd's clients; T="NAME ..." selects tests, CASE=REGEX cases;
+#:                SHORT=1 runs only a short comparison
+.PHONY: kv
+kv:
+	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) SHORT=$(SHORT) tests/kv/run $(T))
+
+#: make dissector test the Wireshark dissector with tshark
+.PHONY: dissector
+dissector:
+	@$(call ktap,tests/dissector/run)
+
+#:
+#: Simulators, model checkers and fuzzers
+#: --------------------------------------
+
+#: make sim       simulate clusters with random faults, for SEEDS=20000 seeds from FROM=1 on;
+#:                SEED=N runs one seed and prints its events; SEED=N SHRINK=1 prints a smaller run
+#:                that has the same failure; SET="nodes=3 loss=0" replaces random settings;
+#:                SHORT=1 runs 2000 seeds and does not test the simulator itself
+.PHONY: sim
+sim:
+	@FROM=$(FROM) SEEDS=$(SEEDS) SEED=$(SEED) SET="$(SET)" SHRINK=$(SHRINK) SHORT=$(SHORT) \
+		scripts/sim
+
+#: make stories   run the protocol's example runs, and compare their output with the saved output;
+#:                WRITE=1 saves the new output instead
+.PHONY: stories
+stories:
+	@$(call ktap,WRITE=$(WRITE) scripts/stories)
+
+#: make latency   judge the latency of fixed scenes and of SEEDS=1000 random ones from FROM=1 on,
+#:                in the simulator; T=REGEX selects fixed scenes; SET="loss=0" replaces settings
+.PHONY: latency
+latency:
+	@$(call ktap,FROM=$(FROM) SEEDS=$(SEEDS) T='$(T)' SET="$(SET)" scripts/latency)
+
+#: make repairs   run helpers, health and status in virtual time, for SEEDS=10000 seeds from FROM=1 on;
+#:                SEED=N runs one seed and prints its events
+.PHONY: repairs
+repairs:
+	@$(MAKE) -s -C tests/repairs
+	@$(call ktap,build/repairs $(or $(SEED),$(FROM),1) $(if $(SEED),1,$(or $(SEEDS),10000)))
+
+#: make explore   explore every order of events in small clusters; SET="rounds=21 ..." explores
+#:                one cluster
+.PHONY: explore
+explore:
+	@$(call ktap,scripts/explore $(SET))
+
+#: make spin      use the model checker spin to check the core's acceptors, with three ballots
+.PHONY: spin
+spin:
+	@$(call ktap,scripts/spin)
+
+#: make fuzz      run the fuzzers under sanitizers, for SECONDS=60 in all; T=PREFIX selects some
+#:                fuzzers; SEED=1 determines the random inputs, SEED=0 picks a new seed each time
+.PHONY: fuzz
+fuzz:
+	@$(call ktap,FUZZ_SECONDS=$(or $(SECONDS),60) SEED=$(SEED) scripts/fuzz $(T))
+
+#:
+#: Clusters in virtual machines
+#: ----------------------------
+
 #: make selftest  test whole clusters in QEMU, on the stock kernels; T=PREFIX selects some,
 #:                T='NAME$' one, RUNS=check those of make check, RUNS=rest the others; SEED=1
 #:                determines each run on one CPU; CPUS=2 runs them on two CPUs; CASE=REGEX selects
@@ -129,12 +226,6 @@ kunit:
 .PHONY: selftest
 selftest:
 	@$(call ktap,tests/selftests/run $(value T))
-
-#: make repeat    run cluster tests twice with SEED=1 and once with the next seed, and check that the
-#:                seed determines each; T=PREFIX selects some
-.PHONY: repeat
-repeat:
-	@$(call ktap,scripts/repeat $(value T))
 
 #: make machines  run a group on three virtual machines, and reset one of them COUNT=3 times;
 #:                SEED determines which machine is reset
@@ -156,6 +247,44 @@ powercut:
 upgrade:
 	@$(call ktap,SEED=$(SEED) tests/machines/upgrade $(T))
 
+#: make arm64     run a joined group in an emulated arm64 machine
+.PHONY: arm64
+arm64:
+	@$(call ktap,tests/machines/arm64)
+
+#: make shell-test
+#:                drive make shell through a terminal, and play the scenes of paxos.rst
+.PHONY: shell-test
+shell-test:
+	@scripts/setup shell >&2
+	@$(call ktap,tests/shell-test/run)
+
+#:
+#: Other kernels, hosts and packages
+#: ---------------------------------
+
+#: make module    check that paxos.ko builds for the tested kernels; KDIR=DIR only builds it for one
+.PHONY: module
+module:
+	@$(call ktap,$(if $(KDIR),WERROR=$(or $(WERROR),0)) scripts/module $(KDIR))
+
+#: make oldest    build paxos.ko with the oldest headers that Debian serves of each series;
+#:                T="SERIES ..." selects some
+.PHONY: oldest
+oldest:
+	@$(call ktap,scripts/module --oldest $(T))
+
+#: make arch      run the core's unit tests on i386, arm64 and s390x, and build the module for arm64
+.PHONY: arch
+arch:
+	@$(call ktap,scripts/arch)
+
+#: make readme    test plain make as an ordinary user and on hosts that lack something, and commit a
+#:                value with the README's lines on Debian 12's oldest kernel
+.PHONY: readme
+readme:
+	@$(call ktap,tests/readme/start)
+
 #: make packages  boot a bare Debian 12 and 13, and install, upgrade and remove the packages;
 #:                T=bookworm or T=trixie selects one
 .PHONY: packages
@@ -173,6 +302,50 @@ hosts:
 lintian:
 	@$(call ktap,tests/packages/lint)
 
+#:
+#: Tests of the tests
+#: ------------------
+
+#: make mutants   put bugs into copies of the core, and check that the tests find each bug;
+#:                T="PREFIX ..." selects some bugs, T=FILE.patch tests the bug in that file,
+#:                CONTROL=no skips the tests of the unchanged tree
+.PHONY: mutants
+mutants:
+	@$(call ktap,tests/mutants/run $(T))
+
+#: make planted   let that model find a bug in each condition of trims, margin and health;
+#:                T=PREFIX selects bugs by their functions, also those that are listed as harmless
+.PHONY: planted
+planted:
+	@$(MAKE) -s -C tests/repairs planted
+	@$(call ktap,build/planted/planted tests/repairs/harmless $(or $(SEEDS),50000) $(T))
+
+#: make coverage  measure which branches of kmod/core the tests run; SEEDS=2000 SECONDS=60
+.PHONY: coverage
+coverage:
+	@$(call ktap,SEEDS=$(SEEDS) FUZZ_SECONDS=$(or $(SECONDS),60) scripts/coverage)
+
+#: make lin       test the linearizability checker on known histories and N=20000 random ones
+.PHONY: lin
+lin:
+	@$(call ktap,N=$(N) SEED=$(SEED) scripts/lin)
+
+#: make repeat    run cluster tests twice with SEED=1 and once with the next seed, and check that the
+#:                seed determines each; T=PREFIX selects some
+.PHONY: repeat
+repeat:
+	@$(call ktap,scripts/repeat $(value T))
+
+#: make ci        test how .ci/run chooses and counts its tests, what check-all records, the time
+#:                limit of a machine, and how the tables of the benchmark are written
+.PHONY: ci
+ci:
+	@$(call ktap,{ tests/ci/run && tests/ci/record && tests/ci/limit && tests/ci/tables; })
+
+#:
+#: Long runs
+#: ---------
+
 #: make bench     count the CPU instructions for each decided value, in paxos.ko and other systems;
 #:                T="PREFIX ..." selects some, T='NAME$' one; NODES="3 5" BYTES="64 1024"
 #:                OUTSTANDING="1 8 64 256" and COUNT=N set the sizes, MTU=9000 the links and
@@ -185,54 +358,6 @@ bench:
 	@$(call ktap,NODES="$(NODES)" BYTES="$(BYTES)" OUTSTANDING="$(OUTSTANDING)" COUNT="$(COUNT)" \
 		MTU="$(MTU)" CPU="$(CPU)" SHORT="$(SHORT)" PROFILE="$(PROFILE)" tests/bench/run $(value T))
 
-#: make arch      run the core's unit tests on i386, arm64 and s390x, and build the module for arm64
-.PHONY: arch
-arch:
-	@$(call ktap,scripts/arch)
-
-#: make arm64     run a joined group in an emulated arm64 machine
-.PHONY: arm64
-arm64:
-	@$(call ktap,tests/machines/arm64)
-
-#: make userspace build the library and the tool, and run their tests that need no module
-.PHONY: userspace
-userspace:
-	@$(MAKE) -s -C userspace WERROR=1 all check
-
-#: make kv        test paxos-kv in the sandbox: compare it with etcd for COUNT=100000 requests of
-#:                SEED=1, and run etcd's clients; T="NAME ..." selects tests, CASE=REGEX cases;
-#:                SHORT=1 runs only a short comparison
-.PHONY: kv
-kv:
-	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) SHORT=$(SHORT) tests/kv/run $(T))
-
-#: make dissector test the Wireshark dissector with tshark
-.PHONY: dissector
-dissector:
-	@$(call ktap,tests/dissector/run)
-
-#: make sim       simulate clusters with random faults, for SEEDS=20000 seeds from FROM=1 on;
-#:                SEED=N runs one seed and prints its events; SEED=N SHRINK=1 prints a smaller run
-#:                that has the same failure; SET="nodes=3 loss=0" replaces random settings;
-#:                SHORT=1 runs 2000 seeds and does not test the simulator itself
-.PHONY: sim
-sim:
-	@FROM=$(FROM) SEEDS=$(SEEDS) SEED=$(SEED) SET="$(SET)" SHRINK=$(SHRINK) SHORT=$(SHORT) \
-		scripts/sim
-
-#: make latency   judge the latency of fixed scenes and of SEEDS=1000 random ones from FROM=1 on,
-#:                in the simulator; T=REGEX selects fixed scenes; SET="loss=0" replaces settings
-.PHONY: latency
-latency:
-	@$(call ktap,FROM=$(FROM) SEEDS=$(SEEDS) T='$(T)' SET="$(SET)" scripts/latency)
-
-#: make fuzz      run the fuzzers under sanitizers, for SECONDS=60 in all; T=PREFIX selects some
-#:                fuzzers; SEED=1 determines the random inputs, SEED=0 picks a new seed each time
-.PHONY: fuzz
-fuzz:
-	@$(call ktap,FUZZ_SECONDS=$(or $(SECONDS),60) SEED=$(SEED) scripts/fuzz $(T))
-
 #: make soak      run a test for hours: T=sim (COUNT=1000000 seeds from SEED on), T=fuzz,
 #:                T=flood, T=attrition (COUNT=100 resets), T=powercut (COUNT=100 cuts), T=bitrot
 #:                (COUNT=1000 bits), T=away (a store of COUNT=100 MiB), T=endless
@@ -240,84 +365,8 @@ fuzz:
 #:                runs), T=fast (COUNT=16 clusters), T=fast-sweep (COUNT=400 values per rate),
 #:                T=mishaps (COUNT=300 steps of an operator), T=mishaps-bugs (it finds known bugs),
 #:                T=seeds (the cluster tests with COUNT=5 new seeds), T=races (KCSAN),
-#:                T=kernels (every cluster test on every kernel), or
-#:                T=debian (make demo, check and check-all on a bare Debian 12 and 13)
+#:                T=kernels (every cluster test on every kernel), T=in-tree (the kernel's kunit.py),
+#:                or T=debian (the first four targets and check-all on a bare Debian 12 and 13)
 .PHONY: soak
 soak:
 	@$(call ktap,SEED=$(SEED) COUNT=$(COUNT) scripts/soak $(T))
-
-#: make repairs   run helpers, health and status in virtual time, for SEEDS=10000 seeds from FROM=1 on;
-#:                SEED=N runs one seed and prints its events
-.PHONY: repairs
-repairs:
-	@$(MAKE) -s -C tests/repairs
-	@$(call ktap,build/repairs $(or $(SEED),$(FROM),1) $(if $(SEED),1,$(or $(SEEDS),10000)))
-
-#: make planted   let that model find a bug in each condition of trims, margin and health;
-#:                T=PREFIX selects bugs by their functions, also those that are listed as harmless
-.PHONY: planted
-planted:
-	@$(MAKE) -s -C tests/repairs planted
-	@$(call ktap,build/planted/planted tests/repairs/harmless $(or $(SEEDS),50000) $(T))
-
-#: make lin       test the linearizability checker on known histories and N=20000 random ones
-.PHONY: lin
-lin:
-	@$(call ktap,N=$(N) SEED=$(SEED) scripts/lin)
-
-#: make explore   explore every order of events in small clusters; SET="rounds=21 ..." explores
-#:                one cluster
-.PHONY: explore
-explore:
-	@$(call ktap,scripts/explore $(SET))
-
-#: make stories   run the protocol's example runs, and compare their output with the saved output;
-#:                WRITE=1 saves the new output instead
-.PHONY: stories
-stories:
-	@$(call ktap,WRITE=$(WRITE) scripts/stories)
-
-#: make spin      use the model checker spin to check the core's acceptors, with three ballots
-.PHONY: spin
-spin:
-	@$(call ktap,scripts/spin)
-
-#: make mutants   put bugs into copies of the core, and check that the tests find each bug;
-#:                T="PREFIX ..." selects some bugs, T=FILE.patch tests the bug in that file,
-#:                CONTROL=no skips the tests of the unchanged tree
-.PHONY: mutants
-mutants:
-	@$(call ktap,tests/mutants/run $(T))
-
-#: make coverage  measure which branches of kmod/core the tests run; SEEDS=2000 SECONDS=60
-.PHONY: coverage
-coverage:
-	@$(call ktap,SEEDS=$(SEEDS) FUZZ_SECONDS=$(or $(SECONDS),60) scripts/coverage)
-
-#: make ci        test how .ci/run chooses and counts its tests, what check-all records, the time
-#:                limit of a machine, and how the tables of the benchmark are written
-.PHONY: ci
-ci:
-	@$(call ktap,{ tests/ci/run && tests/ci/record && tests/ci/limit && tests/ci/tables; })
-
-#: make html      build the manual into build/html, and check its links
-.PHONY: html
-html:
-	@$(call ktap,scripts/html)
-
-#: make dkms-install
-#:                install the programs, and the module's source in /usr/src for "dkms install"
-.PHONY: dkms-install
-dkms-install:
-	@scripts/install --dkms "$(DESTDIR)"
-
-#: make uninstall remove what "make install" has installed, for all kernels; stops no group
-.PHONY: uninstall
-uninstall:
-	@scripts/uninstall "$(DESTDIR)"
-	@$(MAKE) -s -C userspace uninstall DESTDIR="$(if $(DESTDIR),$$(realpath -m "$(DESTDIR)"))"
-
-#: make clean     remove build/
-.PHONY: clean
-clean:
-	rm -rf build

@@ -6,6 +6,7 @@
 # counts them.
 
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+. "$top/scripts/os.sh"
 build=$top/build
 cache=${PAXOS_CACHE:-~/.cache/paxos}
 jobs=${JOBS:-$(nproc)}

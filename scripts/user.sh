@@ -11,15 +11,9 @@ MAKEFLAGS=$(sed -E 's/(^| )(-j[0-9]*|--jobserver[^ ]*)//g' <<<"${MAKEFLAGS:-}")
 # Use the cache of the checks if it exists, but make none.
 [ -w "$CCACHE_DIR" ] || export CCACHE_DISABLE=1
 
-# os_field NAME: print a field of os-release(5)
-os_field() (
-	[ ! -r /etc/os-release ] || . /etc/os-release
-	echo "${!1:-}"
-)
-
-# Can scripts/setup install packages here?
+# Can scripts/setup install all packages here?
 can_set_up() {
-	[[ $EUID -eq 0 && "$(os_field ID) $(os_field VERSION_ID)" == 'debian 1'[23] ]]
+	[ $EUID -eq 0 ] && { is_debian bookworm || is_debian trixie; }
 }
 
 # make_userspace ARGUMENT...: scripts/needs says why paxos-kv is left out, so make does not

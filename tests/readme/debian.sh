@@ -8,7 +8,8 @@
 # shellcheck disable=SC2154	# the caller sets codename, root, top and cache
 
 # inside COMMAND...: run a command in the chroot. The cache of downloaded packages is mounted there,
-# and so is a directory for ccache.
+# and so is a directory for ccache. The kernel refuses user namespaces in a chroot, unless USERNS=y
+# also makes it the root of the mount namespace.
 inside() {
 	mkdir -p "$cache"/{"archives-$codename/partial","ccache-$codename"} "$root/var/cache/ccache"
 	# The inner shell expands the variables.
@@ -23,9 +24,11 @@ inside() {
 		mount --rbind /dev "$root/dev"
 		mount --bind "$0" "$root/var/cache/apt/archives"
 		mount --bind "$ccache" "$root/var/cache/ccache"
+		cd "$root"
+		[ -z "${USERNS:-}" ] || mount --move . /
 		exec env -i INITRD=No HOME=/root TERM=dumb LANG=C.UTF-8 \
 			PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin \
-			chroot "$root" "$@"' \
+			chroot . "$@"' \
 		"$cache/archives-$codename" "$root" "$cache/ccache-$codename" "$@" </dev/null
 }
 
