@@ -6,6 +6,8 @@
 # For every .c file in kmod/, one of the two lists below must name the object file. Each list is
 # sorted and has one object on each line. scripts/tidy checks this.
 
+paxos-top := $(dir $(lastword $(MAKEFILE_LIST)))
+
 paxos-core := \
 	kmod/core/admin.o \
 	kmod/core/dispatch.o \
@@ -152,7 +154,7 @@ obj-m += paxos_kunit.o
   ifdef CONFIG_KUNIT
 paxos_kunit-y := $(paxos-objs-all) $(paxos-suites)
   else
-include $(src)/tests/kunit/stock/Kbuild
+include $(paxos-top)tests/kunit/stock/Kbuild
   endif
 else
 obj-$(if $(KBUILD_EXTMOD),m,$(CONFIG_PAXOS)) += paxos.o
@@ -172,7 +174,7 @@ endif
 # same name. The replacement includes the original with #include_next. If code depends on the
 # kernel's version, it must be in kmod/compat.
 LINUXINCLUDE := -I$(src)/kmod/compat $(LINUXINCLUDE)
-include $(dir $(lastword $(MAKEFILE_LIST)))kmod/compat/Kbuild
+include $(paxos-top)kmod/compat/Kbuild
 
 paxos-version := $(or $(file <$(src)/VERSION),$(error $(src)/VERSION is missing or empty))
 CFLAGS_kmod/main.o := -DPAXOS_VERSION='"$(paxos-version)"'
