@@ -26,7 +26,7 @@ is_down() {
 
 # enter N COMMAND...: become that command in the namespaces of a node
 enter() {
-	exec nsenter --net="/run/netns/n$1" --mount="/run/nodes/$1" --wdns="$PWD" -- "${@:2}"
+	exec nsenter --net="/run/netns/n$1" --mount="/run/nodes/$1" env -C "$PWD" -- "${@:2}"
 }
 
 # retry COMMAND...: only the last attempt prints its output
