@@ -246,10 +246,10 @@ static void voter_that_waits_for_a_snapshot_does_not_slow_the_leader(struct kuni
 }
 
 static struct kunit_case pace_cases[] = {
-	KUNIT_CASE(full_window_is_as_fast),
-	KUNIT_CASE(members_get_their_turn_while_a_voter_is_late),
-	KUNIT_CASE(voter_returns_while_another_is_late),
-	KUNIT_CASE(late_voters_catch_up_under_load),
+	KUNIT_CASE_SLOW(full_window_is_as_fast),
+	KUNIT_CASE_SLOW(members_get_their_turn_while_a_voter_is_late),
+	KUNIT_CASE_SLOW(voter_returns_while_another_is_late),
+	KUNIT_CASE_SLOW(late_voters_catch_up_under_load),
 	KUNIT_CASE(voter_that_waits_for_a_snapshot_does_not_slow_the_leader),
 	{}
 };
