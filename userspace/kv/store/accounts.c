@@ -35,6 +35,7 @@ static void forget(struct store *s, struct account *a)
 {
 	tree_remove(tree_of(s, &a->label), a->record->name);
 	s->logins.cost -= a->cost;
+	s->logins.edits++;
 	arena_free(&a->arena);
 	free(a);
 }
@@ -66,6 +67,7 @@ bool account_restore(struct store *s, const struct label *label, struct bytes en
 	}
 	a->cost = encoded.length + RECORD_COST;
 	s->logins.cost += a->cost;
+	s->logins.edits++;
 	role_merge_rights(a);
 	tree_insert(tree_of(s, label), a->record->name, &a->node);
 	return true;

@@ -11,6 +11,8 @@
 #define NAME_LONGEST	255
 #define SECRET_SIZE	32
 
+struct key;
+struct lease;
 struct span;
 struct store;
 
@@ -35,6 +37,7 @@ struct logins {
 	uint8_t secret[SECRET_SIZE];
 	struct tree users, roles;
 	size_t cost;		/* of all accounts */
+	uint64_t edits;		/* rises whenever an account enters or leaves the memory */
 };
 
 /* The sender of a request while logins are on. */
@@ -72,6 +75,8 @@ void accounts_export(const struct store *s, void (*step)(Kv__Import *step, void 
 
 /* rights.c */
 void role_merge_rights(struct account *role);
+/* Must precede each change of the keys of a lease. @change is 1 for a new key, or -1. */
+void rights_note_key(const struct store *s, struct lease *l, const struct key *k, int change);
 /* A token is valid only while this is the number of its user (U6). */
 uint64_t user_stamp(const struct store *s, const Kv__Account *user);
 /* @caller is NULL for a client without a name, and @right is NULL for root's. */

@@ -38,7 +38,7 @@ void history_free(struct store *s)
 	for (k = key_of(s->keys.first); k; k = next) {
 		next = key_of(k->node.next);
 		if (k->lease)
-			LIST_INIT(&k->lease->keys);
+			lease_clear(k->lease);
 		free(k->versions);
 		free(k);
 	}
@@ -214,11 +214,7 @@ static void index_change(struct store *s, struct key *k, const struct record *r,
 	k->versions[k->count++] = v;
 	k->created = r->created;
 	k->version = r->version;
-	if (k->lease)
-		LIST_REMOVE(k, link);
-	k->lease = r->lease ? lease_find(s, r->lease) : NULL;
-	if (k->lease)
-		LIST_INSERT_HEAD(&k->lease->keys, k, link);
+	lease_attach(s, k, r->lease ? lease_find(s, r->lease) : NULL);
 }
 
 /* Undoes index_change() for the only version of @k, which is a value and is not listed. */
@@ -228,8 +224,7 @@ static void discard_restored(struct store *s, struct key *k)
 	s->bytes -= version_cost(k->versions);
 	s->live_bytes -= version_cost(k->versions);
 	s->live_keys--;
-	if (k->lease)
-		LIST_REMOVE(k, link);
+	lease_attach(s, k, NULL);
 	key_remove(s, k);
 }
 

@@ -14,12 +14,25 @@ void leases_init(struct store *s)
 	s->leases.compare = lease_compare;
 }
 
+static void forget_verdicts(struct lease *l)
+{
+	free(l->verdicts);
+	l->verdicts = NULL;
+}
+
+void lease_clear(struct lease *l)
+{
+	LIST_INIT(&l->keys);
+	forget_verdicts(l);
+}
+
 void leases_free(struct store *s)
 {
 	struct node *n, *next;
 
 	for (n = s->leases.first; n; n = next) {
 		next = n->next;
+		forget_verdicts(container_of(n, struct lease, node));
 		free(container_of(n, struct lease, node));
 	}
 }
@@ -76,6 +89,21 @@ void lease_add(struct store *s, int64_t id, int64_t ttl)
 	lease_restart(s, lease_insert(s, id, MAX(ttl, TTL_MIN)));
 }
 
+void lease_attach(struct store *s, struct key *k, struct lease *l)
+{
+	if (k->lease == l)
+		return;
+	if (k->lease) {
+		rights_note_key(s, k->lease, k, -1);
+		LIST_REMOVE(k, link);
+	}
+	k->lease = l;
+	if (l) {
+		rights_note_key(s, l, k, 1);
+		LIST_INSERT_HEAD(&l->keys, k, link);
+	}
+}
+
 static int name_compare(const void *a, const void *b)
 {
 	return bytes_compare(key_name(*(struct key *const *)a), key_name(*(struct key *const *)b));
@@ -97,6 +125,8 @@ void lease_remove(struct store *s, struct lease *l)
 	struct buffer keys = { NULL };
 	size_t i;
 
+	/* Otherwise each key would be checked once more for each user. */
+	forget_verdicts(l);
 	lease_keys(l, &keys);
 	for (i = 0; i < keys.length / sizeof(struct key *); i++)
 		history_delete(s, ((struct key **)keys.data)[i]);

@@ -4,6 +4,22 @@
 
 #include "store.h"
 
+#define FEW_KEYS	8	/* a lease with no more is checked key by key */
+#define VERDICTS_MAX	16
+
+/*
+ * For the last users of a lease, the number of its keys that each may not write. It follows the
+ * keys, so it only saves time, and changes no result (E3).
+ */
+struct verdicts {
+	uint64_t edits;		/* they are void unless this is &logins.edits */
+	size_t added;		/* a new one replaces the oldest */
+	struct verdict {
+		const Kv__Account *user;
+		size_t denied;
+	} list[VERDICTS_MAX];
+};
+
 static int span_compare(const void *a, const void *b)
 {
 	return bytes_compare(((const struct span *)a)->key, ((const struct span *)b)->key);
@@ -112,15 +128,61 @@ static struct span span_of(ProtobufCBinaryData key, ProtobufCBinaryData end)
 	return (struct span){ bytes_of(key), bytes_of(end) };
 }
 
-static enum error need_lease(const struct actor *who, enum access access, int64_t id)
+static bool is_denied(const struct actor *who, enum access access, const struct key *k)
 {
-	const struct lease *l = id ? lease_find(who->store, id) : NULL;
-	enum error error = ERR_NONE;
+	return need(who, access, (struct span){ key_name(k) });
+}
+
+static size_t count_verdicts(const struct store *s, const struct lease *l)
+{
+	const struct verdicts *v = l->verdicts;
+
+	return v && v->edits == s->logins.edits ? MIN(v->added, VERDICTS_MAX) : 0;
+}
+
+void rights_note_key(const struct store *s, struct lease *l, const struct key *k, int change)
+{
+	size_t i;
+
+	for (i = 0; i < count_verdicts(s, l); i++) {
+		struct verdict *v = &l->verdicts->list[i];
+
+		if (is_denied(&(struct actor){ s, v->user }, RIGHT_WRITE, k))
+			v->denied += (size_t)change;
+	}
+}
+
+static void add_verdict(const struct store *s, struct lease *l, struct verdict verdict)
+{
+	if (!l->verdicts)
+		l->verdicts = allocate(sizeof(*l->verdicts));
+	if (!count_verdicts(s, l))
+		*l->verdicts = (struct verdicts){ s->logins.edits };
+	l->verdicts->list[l->verdicts->added++ % VERDICTS_MAX] = verdict;
+}
+
+static size_t count_denied(const struct actor *who, enum access access, struct lease *l)
+{
+	size_t i, keys = 0, denied = 0;
 	const struct key *k;
 
-	for (k = l ? LIST_FIRST(&l->keys) : NULL; k && !error; k = LIST_NEXT(k, link))
-		error = need(who, access, (struct span){ key_name(k) });
-	return error;
+	for (i = 0; access == RIGHT_WRITE && i < count_verdicts(who->store, l); i++)
+		if (l->verdicts->list[i].user == who->user)
+			return l->verdicts->list[i].denied;
+	for (k = LIST_FIRST(&l->keys); k; k = LIST_NEXT(k, link), keys++)
+		denied += is_denied(who, access, k);
+	if (access == RIGHT_WRITE && keys > FEW_KEYS)
+		add_verdict(who->store, l, (struct verdict){ who->user, denied });
+	return denied;
+}
+
+static enum error need_lease(const struct actor *who, enum access access, int64_t id)
+{
+	struct lease *l = id ? lease_find(who->store, id) : NULL;
+
+	if (!l || LIST_EMPTY(&l->keys))
+		return ERR_NONE;
+	return who->fault ? : count_denied(who, access, l) ? ERR_DENIED : ERR_NONE;
 }
 
 /* As in etcd, some requests need no login, and still fail with a token that is not valid. */
@@ -166,20 +228,15 @@ enum error right_range(const struct actor *who, const void *request)
 	return need(who, RIGHT_READ, span_of(r->key, r->range_end));
 }
 
-static enum error need_put_key(const struct actor *who, const Kv__Put *p)
-{
-	const struct span key = { bytes_of(p->key) };
-
-	return need(who, RIGHT_WRITE, key) ? :
-	       p->prev_kv ? need(who, RIGHT_READ, key) : ERR_NONE;
-}
-
 /* With a foreign key in it, the owner of a lease could neither renew nor revoke it. */
 enum error right_put(const struct actor *who, const void *request)
 {
 	const Kv__Put *p = request;
+	const struct span key = { bytes_of(p->key) };
 
-	return need_put_key(who, p) ? : need_lease(who, RIGHT_WRITE, p->lease);
+	return need(who, RIGHT_WRITE, key) ? :
+	       (p->prev_kv ? need(who, RIGHT_READ, key) : ERR_NONE) ? :
+	       need_lease(who, RIGHT_WRITE, p->lease);
 }
 
 enum error right_delete(const struct actor *who, const void *request)
@@ -191,20 +248,7 @@ enum error right_delete(const struct actor *who, const void *request)
 	       d->prev_kv ? need(who, RIGHT_READ, span) : ERR_NONE;
 }
 
-/* @leases has the ids of those that are checked, since each may have many keys. */
-static enum error need_put(const struct actor *who, const Kv__Put *p, struct buffer *leases)
-{
-	size_t i;
-
-	for (i = 0; i < leases->length / sizeof(p->lease); i++)
-		if (((int64_t *)leases->data)[i] == p->lease)
-			return need_put_key(who, p);
-	if (p->lease && lease_find(who->store, p->lease))
-		buffer_add(leases, &p->lease, sizeof(p->lease));
-	return right_put(who, p);
-}
-
-static enum error need_txn(const struct actor *who, const Kv__Txn *t, struct buffer *leases)
+static enum error need_txn(const struct actor *who, const Kv__Txn *t)
 {
 	enum error error = ERR_NONE;
 	size_t i;
@@ -218,22 +262,18 @@ static enum error need_txn(const struct actor *who, const Kv__Txn *t, struct buf
 		if (op->is_case == KV__OP__IS_REQUEST_RANGE)
 			error = right_range(who, op->request_range);
 		else if (op->is_case == KV__OP__IS_REQUEST_PUT)
-			error = need_put(who, op->request_put, leases);
+			error = right_put(who, op->request_put);
 		else if (op->is_case == KV__OP__IS_REQUEST_DELETE_RANGE)
 			error = right_delete(who, op->request_delete_range);
 		else if (op->is_case == KV__OP__IS_REQUEST_TXN)
-			error = need_txn(who, op->request_txn, leases);
+			error = need_txn(who, op->request_txn);
 	}
 	return error;
 }
 
 enum error right_txn(const struct actor *who, const void *request)
 {
-	struct buffer leases = { NULL };
-	const enum error error = need_no_bad_token(who) ? : need_txn(who, request, &leases);
-
-	buffer_free(&leases);
-	return error;
+	return need_no_bad_token(who) ? : need_txn(who, request);
 }
 
 /* An empty key is the lowest one. */

@@ -106,6 +106,7 @@ struct lease {
 	int64_t ttl;
 	uint64_t renewed;	/* instance of the grant or of the last renewal */
 	LIST_HEAD(, key) keys;
+	struct verdicts *verdicts;	/* see rights.c; from malloc(), or NULL */
 	/* The store does not read the rest, which belongs to server/expiry.c. */
 	struct node timer;
 	uint64_t deadline;
@@ -279,6 +280,10 @@ void leases_init(struct store *s);
 void leases_free(struct store *s);
 bool lease_restore(struct store *s, const struct label *label, struct bytes encoded);
 struct lease *lease_find(const struct store *s, int64_t id);
+/* Moves a key to a lease, or to none for NULL. */
+void lease_attach(struct store *s, struct key *k, struct lease *l);
+/* Forgets the keys of a lease, which are about to be freed. */
+void lease_clear(struct lease *l);
 /* Appends a struct key * for each key of the lease, in their order. */
 void lease_keys(const struct lease *l, struct buffer *keys);
 void lease_add(struct store *s, int64_t id, int64_t ttl);
