@@ -152,6 +152,20 @@ static size_t sort_hits(const Kv__Range *r, struct buffer *hits)
 	return n;
 }
 
+/* Returns the number of hits. After a cut, most further ones sort behind the last that it kept. */
+static size_t add_hit(const Kv__Range *r, struct buffer *hits, bool *is_cut, struct hit hit)
+{
+	const size_t n = hits->length / sizeof(hit);
+
+	if (*is_cut && hit_compare(&hit, (struct hit *)hits->data + r->limit, (void *)r) > 0)
+		return n;
+	buffer_add(hits, &hit, sizeof(hit));
+	if (r->limit <= 0 || (n + 1) / 2 <= (uint64_t)r->limit + SORT_SPARE / 2)
+		return n + 1;
+	*is_cut = true;
+	return sort_hits(r, hits);
+}
+
 /* Returns NULL if the key has no value at that moment. */
 static const struct version *version_before(const struct key *k, struct place moment)
 {
@@ -180,6 +194,7 @@ void excerpt_select(struct store *s, const struct excerpt *e, struct selection *
 	struct buffer hits = { NULL };
 	const struct version *v;
 	const struct key *k;
+	bool is_cut = false;
 	size_t n = 0, i;
 
 	*to = (struct selection){ .count = 0 };
@@ -189,14 +204,12 @@ void excerpt_select(struct store *s, const struct excerpt *e, struct selection *
 		to->count += !!v;
 		if (!v || n >= wanted || !range_wants(s, r, k, v, a))
 			continue;
-		n++;
-		if (!sorts) {
+		if (sorts) {
+			n = add_hit(r, &hits, &is_cut, hit_of(s, r, k, v, a));
+		} else {
 			select_key(to, k);
-			continue;
+			n++;
 		}
-		*(struct hit *)buffer_extend(&hits, sizeof(struct hit)) = hit_of(s, r, k, v, a);
-		if (r->limit > 0 && n / 2 > (uint64_t)r->limit + SORT_SPARE / 2)
-			n = sort_hits(r, &hits);
 	}
 	if (hits.length) {
 		n = answer_is_full(a) ? 0 : sort_hits(r, &hits);
