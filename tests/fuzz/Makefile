@@ -12,7 +12,7 @@ CTL := $(top)/userspace/paxosctl
 CC := clang
 COVERAGE :=
 
-fuzzers := decode cluster journal proposer netlink args config backup socket kv etcd
+fuzzers := decode cluster journal proposer netlink args config backup socket kv etcd protobuf
 
 libs := libsodium libb2
 CPPFLAGS := -I$(CORE) -I$(LIB) -I$(CTL) -I$(top)/uapi -I. -D_GNU_SOURCE -DPAXOS_VERSION='"fuzzed"'
@@ -50,6 +50,7 @@ KV := $(top)/userspace/kv
 include $(KV)/llhttp.mk
 kv := kv.c kv_log.c scratch.c $(O)/kv.a
 etcd := etcd.c $(O)/kv.a
+protobuf := protobuf.c $(O)/kv.a
 kv_sources := $(wildcard $(addprefix $(KV)/,util/*.c store/*.c net/*.c server/*.c)) \
 	$(KV)/admin/bolt.c $(KV)/admin/etcd_file.c
 
@@ -67,14 +68,16 @@ $(O)/config: LDLIBS += $(call wrap,key_read getpwnam getgrnam)
 $(O)/socket: LDLIBS += $(call wrap,module_is_loaded paxosnl_open paxosnl_group_get \
 	paxosnl_entry_dump base_get base_put access_send)
 
-$(O)/kv $(O)/etcd $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o $(llhttp_flags)
+$(O)/kv $(O)/etcd $(O)/protobuf $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o $(llhttp_flags)
 $(O)/kv: LDLIBS += $(call wrap,clock_now random_id password_hash)
-$(O)/kv $(O)/etcd: LDLIBS += \
+$(O)/kv $(O)/etcd $(O)/protobuf: LDLIBS += \
 	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls libxcrypt zlib $(llhttp_package))
 
-$(O)/kv.o/made: $(KV)/api.proto $(KV)/log.proto
+$(O)/kv.o/made: $(KV)/api.proto $(KV)/log.proto Makefile
 	@mkdir -p $(@D)
-	protoc-c --proto_path=$(KV) --c_out=$(@D) $^
+	protoc-c --proto_path=$(KV) --c_out=$(@D) $(filter %.proto,$^)
+	sed -nE 's/^extern const ProtobufCMessageDescriptor (.*);/\&\1,/p' $(@D)/*.pb-c.h \
+		>$(@D)/descriptors.h
 	@touch $@
 
 $(O)/kv.o/%.pb-c.o: $(O)/kv.o/made
