@@ -203,6 +203,9 @@ kernel := group_explain $(addprefix paxosnl_, \
 	channel_close channel_fd channel_error channel_enter)
 $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(kernel))
 
+$(build)/tasks_test: $(build)/obj/tests/tasks_test.o $(here)kv/util/tasks.c
+	$(call say,CC)$(CC) $(filter-out -M%,$(flags)) $(LDFLAGS) -o $@ $^
+
 $(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(internal)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
 

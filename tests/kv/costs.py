@@ -1,26 +1,18 @@
 # SPDX-License-Identifier: GPL-2.0
 """A benchmark of lists, watches and compaction. It counts the CPU time of one server."""
 
-import contextlib
-import mmap
-import tempfile
-import time
+import functools
+import os
+import re
 
 import ktap
 from crowd import PREFIX, Crowd, fill, heap, name
 from large import Start, lose_store
+from meter import metered, settle
 from rpc import Rpc
-from servers import Etcd, Group, cpu_ms, preload
+from servers import Etcd, Group, cpu_ms
 
 MIB = 1 << 20
-
-
-def settle(server):
-    while True:
-        before = cpu_ms(server)
-        time.sleep(1.2)
-        if cpu_ms(server) - before < 15:
-            return
 
 
 def cost(server, work):
@@ -35,24 +27,13 @@ def row(what, value, limit):
         assert 0 < value <= limit
 
 
-@contextlib.contextmanager
-def timed_server():
-    """Its function longest_turn(work) returns ms."""
-    def longest_turn(work):
-        settle(server)
-        longest[0] = 0
-        work(server)
-        settle(server)
-        return longest[0] / 1e6
-
-    with Group(1, log_size=None, start=False) as group, tempfile.NamedTemporaryFile() as file:
-        server = group[1]
-        file.truncate(8)
-        longest = memoryview(mmap.mmap(file.fileno(), 8)).cast("q")
-        server.launch(prefix=[*preload(group.dir.name, "turns.c"), f"TURNS={file.name}"])
-        ktap.wait_for(server.is_ready)
-        server.longest_turn = longest_turn
-        yield server
+def longest_turn(server, work):
+    """Return ms."""
+    settle(server)
+    server.meter.reset()
+    work(server)
+    settle(server)
+    return server.meter.cpu / 1e6
 
 
 def lists(keys, *requests, as_json=False):
@@ -67,14 +48,14 @@ def lists(keys, *requests, as_json=False):
 
 
 def small_values():
-    with timed_server() as server:
+    with metered() as server:
         server.tool("--set", "history=0")
         last = fill(server, 200_000, 500)
         whole = lists(200_000, {})
         for what, work in (("a list of 100 MB", whole),
                            ("that list as JSON", lists(200_000, {}, as_json=True)),
                            ("keys_only", lists(200_000, {"keys_only": True}))):
-            row(f"longest turn during {what}, ms", server.longest_turn(work), 10)
+            row(f"longest turn during {what}, ms", longest_turn(server, work), 10)
         pages = lists(200_000, *({"key": name(first), "limit": 500, "revision": last}
                                  for first in range(0, 200_000, 500)))
         row("200,000 keys in pages of 500, against three whole lists, ms", cost(server, pages),
@@ -82,7 +63,33 @@ def small_values():
         for count in (200_000, 100_000):
             last = fill(server, count, 1)
         row("longest turn during a compaction of 300,000 changes, ms",
-            server.longest_turn(lambda _: server.call("Compact", revision=last)), 10)
+            longest_turn(server, lambda _: server.call("Compact", revision=last)), 10)
+
+
+def atomic_steps():
+    """spec/kv.rst has these figures. They must grow no faster than a sort."""
+    def steps(count):
+        with metered() as server:
+            server.tool("--set", "history=0")
+            fill(server, count, 100, lease=server.call("LeaseGrant", TTL=3600, ID=7)["ID"])
+            ask = functools.partial(measure, server)
+            times = {
+                "a sort with a limit": ask("Range", sort_target=3, sort_order=2, limit=500, **PREFIX),
+                "a sort without one": ask("Range", sort_target=3, sort_order=2, **PREFIX),
+                "a Txn that lists": ask("Txn", success=[{"request_range": PREFIX}]),
+                "the keys of a lease": ask("LeaseTimeToLive", ID=7, keys=True),
+                "a revocation": ask("LeaseRevoke", ID=7),
+            }
+            fill(server, count, 100)
+            return times | {"DeleteRange": ask("DeleteRange", **PREFIX)}
+
+    def measure(server, method, **fields):
+        return longest_turn(server, lambda _: server.call(method, **fields))
+
+    small, large = steps(10_000), steps(100_000)
+    for what in small:
+        row(f"longest turn for {what}: 10,000 keys {small[what]:.1f} ms, 100,000 keys",
+            large[what], 30 * small[what])
 
 
 def large_values():
@@ -116,7 +123,7 @@ def resuming_watches():
             cost(etcd, resume))
 
 
-small_values()
-large_values()
-resuming_watches()
+for part in small_values, atomic_steps, large_values, resuming_watches:
+    if re.search(os.environ["CASE"], part.__name__):
+        part()
 ktap.end()

@@ -18,12 +18,12 @@ def name(number):
     return b"key/%08d" % number
 
 
-def fill(client, count, size):
+def fill(client, count, size, **fields):
     """Return the last revision."""
     step = min(125, 1_000_000 // size)
     for first in range(0, count, step):
         answer = client.call("Txn", success=[
-            {"request_put": {"key": name(number), "value": bytes(size)}}
+            {"request_put": {"key": name(number), "value": bytes(size), **fields}}
             for number in range(first, min(first + step, count))])
     return answer["header"]["revision"]
 
@@ -47,8 +47,10 @@ class Call:
 
 
 class Connection:
-    def __init__(self, url):
+    def __init__(self, url, tls=None):
         self.socket = socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(url).port))
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_hostname="127.0.0.1")
         self.calls, self.rest = {}, b""
         self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" +
                             frame(SETTINGS, 0, 0, struct.pack(">HI", 4, 1 << 30)) +

@@ -149,7 +149,7 @@ def large_deletion_reaches_each_kind_of_watch():
         answers = [parted.next()]
         while answers[-1].get("fragment"):
             answers.append(parted.next())
-        assert len(answers) == 18 and {revision(answer) for answer in answers} == {last + 1}
+        assert [revision(answer) for answer in answers] == [last + 1] * 18, str(answers[-1])[:300]
         assert sum((answer["events"] for answer in answers), []) == wanted
         assert {"created", "events"} <= (parted.next() | parted.next()).keys()
         assert events(whole, 1) == events(text, 1)

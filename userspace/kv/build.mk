@@ -50,6 +50,7 @@ $(build)/obj/tests/kv/%.o: $(here)tests/kv/%.c $(kv_generated)/made
 $(build)/paxos-kv: $(kv_objects) $(static)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
 
+$(build)/kv_test: override LDFLAGS += -Wl,--wrap=account_find,--wrap=madvise
 $(build)/kv_test: $(kv_tests) \
 		$(filter $(addprefix $(build)/obj/kv/,store/% util/% proto/% net/json.o),$(kv_objects))
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)

@@ -8,13 +8,13 @@
 #define LISTENERS_MAX	8
 
 /* Bits, so that an option can belong to several. */
-enum task {
+enum command {
 	SERVE = 1, SET = 2, SHOW = 4, IMPORT = 8, DROP_IMPORT = 16, RESET_ROOT = 32, CHECK = 64,
 	EXPORT = 128,
 };
 
 struct options {
-	enum task task;
+	enum command task;
 	struct server_options server;
 	struct url listen[LISTENERS_MAX];
 	size_t listeners;

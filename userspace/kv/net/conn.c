@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <netinet/tcp.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "refusal.h"
@@ -14,6 +15,8 @@
 #define KEEPALIVE_TIME	30	/* seconds of silence until TCP asks whether the client lives */
 #define DEAD_TIME	120000	/* ms for which a client may leave data unacknowledged */
 #define HTTP2_PREFACE	"PRI "
+#define INPUT_MAX	(64 * KIB)	/* of a connection in one turn */
+#define RECORD_EXTRA	22		/* bytes that TLS adds to a record, at least */
 
 struct listener {
 	struct source source;
@@ -51,25 +54,67 @@ static bool conn_input(struct conn *c, struct bytes b)
 	return valid;
 }
 
+static uint32_t input_events(const struct conn *c)
+{
+	if (c->input_ended || c->handshake.queue)
+		return 0;
+	/* A client that shuts down its side may have sent its whole request before. */
+	if (c->held_back && !c->ending)
+		return EPOLLERR;
+	return c->ending || c->paused ? EPOLLRDHUP : EPOLLIN;
+}
+
+/* The end of the input waits for the next turn, so that the answers so far can be sent. */
+static bool has_input(const struct conn *c)
+{
+	int waiting;
+
+	return !c->broken && input_events(c) == EPOLLIN &&
+	       !ioctl(c->source.fd, FIONREAD, &waiting) && waiting;
+}
+
+/* TLS gives one record at a time, and clients of gRPC may send one for each request. */
+static void conn_read(struct conn *c)
+{
+	static uint8_t in[INPUT_MAX];
+	size_t taken = 0;
+	ssize_t n;
+
+	do {
+		n = c->tls ? tls_read(c->tls, in, sizeof(in)) :
+			     recv(c->source.fd, in, sizeof(in), 0);
+		if (n <= 0)
+			break;
+		c->ending |= !conn_input(c, (struct bytes){ in, (size_t)n });
+		taken += (size_t)n + RECORD_EXTRA;
+	} while (c->tls && taken < INPUT_MAX && has_input(c));
+	if (!n && c->protocol)
+		c->input_ended = true;
+	else if (!n || (n < 0 && errno != EAGAIN && errno != EINTR))
+		c->broken = true;
+}
+
+static void handshake_step(struct task *task)
+{
+	struct conn *c = container_of(task, struct conn, handshake);
+
+	conn_touch(c);
+	conn_read(c);
+}
+
 static void conn_ready(struct source *source, uint32_t events)
 {
 	struct conn *c = container_of(source, struct conn, source);
-	static uint8_t in[64 * KIB];
-	ssize_t n;
 
 	conn_touch(c);
 	if (!(events & EPOLLIN)) {
 		c->input_ended |= !!(events & EPOLLRDHUP);
 		c->broken |= events & (EPOLLERR | EPOLLHUP) || (events & EPOLLRDHUP && !c->ending);
-		return;
+	} else if (c->tls && !tls_is_established(c->tls)) {
+		task_add(&c->handshake, &c->tasks, CLASS_HANDSHAKES);
+	} else {
+		conn_read(c);
 	}
-	n = c->tls ? tls_read(c->tls, in, sizeof(in)) : recv(source->fd, in, sizeof(in), 0);
-	if (n > 0)
-		c->ending |= !conn_input(c, (struct bytes){ in, (size_t)n });
-	else if (!n && c->protocol)
-		c->input_ended = true;
-	else if (!n || (errno != EAGAIN && errno != EINTR))
-		c->broken = true;
 }
 
 static void set_option(int fd, int level, int name, int value)
@@ -85,6 +130,7 @@ struct conn *conn_open(int fd, bool tls)
 
 	c->source = (struct source){ .fd = fd, .ready = conn_ready };
 	c->tls = tls ? tls_accept(fd, &c->wire) : NULL;
+	c->handshake.step = handshake_step;
 	c->deadline = clock_now() + GREETING_TIME;
 	LIST_INSERT_HEAD(&conns, c, link);
 	if (!getpeername(fd, (struct sockaddr *)&from, &length))
@@ -99,6 +145,7 @@ static void conn_close(struct conn *c)
 {
 	if (c->protocol)
 		c->protocol->close(c);
+	task_cancel(&c->handshake);
 	if (c->dirty)
 		TAILQ_REMOVE(&dirty, c, dirty_link);
 	LIST_REMOVE(c, link);
@@ -161,17 +208,22 @@ unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bo
 	return ntohs(bound.sin6_port);
 }
 
+void conn_prepare(struct conn *c)
+{
+	if (c->protocol && !c->ending && !c->broken)
+		c->ending = !c->protocol->output(c);
+	if (c->tls && tls_write(c->tls, &c->plain))
+		c->broken = true;
+}
+
 /* Returns true if the connection has more to send. */
 static bool conn_send(struct conn *c)
 {
 	bool full;
 	ssize_t n;
 
-	if (c->protocol && !c->ending && !c->broken)
-		c->ending = !c->protocol->output(c);
+	conn_prepare(c);
 	full = conn_is_full(c);
-	if (c->tls && tls_write(c->tls, &c->plain))
-		c->broken = true;
 	if (c->tls && c->ending)
 		tls_goodbye(c->tls);
 	if (!c->wire.length)
@@ -183,16 +235,6 @@ static bool conn_send(struct conn *c)
 	else if (errno != EAGAIN && errno != EINTR)
 		c->broken = true;
 	return full || c->wire.length;
-}
-
-static uint32_t input_events(const struct conn *c)
-{
-	if (c->input_ended)
-		return 0;
-	/* A client that shuts down its side may have sent its whole request before. */
-	if (c->held_back && !c->ending)
-		return EPOLLERR;
-	return c->ending || c->paused ? EPOLLRDHUP : EPOLLIN;
 }
 
 void conns_flush(void)

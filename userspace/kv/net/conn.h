@@ -7,6 +7,7 @@
 #include "seat.h"
 #include "tls.h"
 #include "url.h"
+#include "util/tasks.h"
 
 #define CONN_BACKLOG	(128 * KIB)	/* a protocol produces no output beyond this */
 
@@ -37,6 +38,8 @@ struct conn {
 	unsigned int calls;
 	uint64_t idle_since;			/* 0 = it had a call after the last tick */
 	size_t in_lane[LANES];			/* bytes */
+	struct task_owner tasks;
+	struct task handshake;
 	struct tls *tls;
 	struct buffer first;			/* input that does not show the protocol yet */
 	struct buffer plain;			/* output before TLS */
@@ -46,6 +49,7 @@ struct conn {
 	uint64_t deadline;			/* for the first request, 0 = none */
 	uint64_t read_in;			/* the last tick in which a call has sent */
 	uint64_t heard_at;			/* and in which a long request had input */
+	uint64_t served_in;			/* see server/reads.c */
 	bool dirty;				/* conns_flush() has work here */
 	bool input_ended;			/* the client may still read */
 	bool ending;				/* it closes after its output */
@@ -63,6 +67,8 @@ unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bo
 /* Takes a connected socket that does not block. */
 struct conn *conn_open(int fd, bool tls);
 void conn_touch(struct conn *c);
+/* Frames and encrypts the output so far, but does not send it. This may close calls. */
+void conn_prepare(struct conn *c);
 /* Sends the output of all connections, and frees those that have ended. */
 void conns_flush(void);
 /* While the server is not ready, it sends clients of gRPC to the other servers. */

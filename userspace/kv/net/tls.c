@@ -545,6 +545,11 @@ static int establish(struct tls *t)
 	return rc ? failed(t, rc) : 0;
 }
 
+bool tls_is_established(const struct tls *t)
+{
+	return t->established;
+}
+
 /* With room for a whole record, GnuTLS keeps no bytes that epoll would not report. */
 ssize_t tls_read(struct tls *t, void *to, size_t room)
 {

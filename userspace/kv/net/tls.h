@@ -28,6 +28,7 @@ struct tls *tls_accept(int fd, struct buffer *out);
 struct tls *tls_connect(int fd, struct buffer *out, const char *host);
 void tls_close(struct tls *t);
 
+bool tls_is_established(const struct tls *t);
 /* Like recv(). Both do the handshake first, and fail with EAGAIN while it is not complete. */
 ssize_t tls_read(struct tls *t, void *to, size_t room);
 int tls_write(struct tls *t, struct buffer *plain);

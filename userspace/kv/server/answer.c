@@ -48,8 +48,10 @@ static bool filling_step(struct job *job, struct answer *part, size_t room)
 	}
 	call_keep(job->call, o->selection.keys.room);
 	job->call->needs_memory = outline_needs_memory(o);
-	if (o->measured && !has_begun)
+	if (o->measured && !has_begun) {
+		job_expect(job, o->length);
 		call_send_begin(job->call, o->length);
+	}
 	call_send_part(job->call, buffer_bytes(&part->bytes));
 	return !o->written;
 }

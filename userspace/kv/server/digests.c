@@ -43,7 +43,7 @@ static bool mix_changes(struct digest *d, struct answer *a)
 
 	for (; c < changes_end(server.store) && c->version.revision <= d->last; c++) {
 		d->next = version_place(&c->version);
-		if (a->visits >= STEP_VISITS)
+		if (step_is_over(a, STEP_VISITS))
 			return true;
 		mix(d, version_read(server.store, &c->version), a);
 	}
@@ -89,6 +89,7 @@ static struct digest *digest_begin(struct call *call, int64_t revision)
 	call->job = &d->job;
 	scan_open(&d->scan, server.store, span_of_all(), revision);
 	header_add(&d->answer, server.store->state.revision);
+	job_expect(&d->job, (uint64_t)server.store->live_bytes);
 	job_resume(call);
 	return d;
 }
@@ -117,6 +118,7 @@ void hash_serve(struct call *call, const void *request)
 	(void)request;
 	d->next.revision = s->state.compacted;
 	d->last = s->state.revision;
+	job_expect(&d->job, (uint64_t)s->bytes);
 	backup_add_front(&front->bytes, s);
 	buffer_add(&front->bytes, s->logins.enabled ? "1" : "0", 1);
 	mix(d, buffer_bytes(&front->bytes), front);

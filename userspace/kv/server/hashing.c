@@ -9,8 +9,8 @@
 
 #define QUEUE_MAX	256
 
-struct task {
-	TAILQ_ENTRY(task) link;
+struct hashing {
+	TAILQ_ENTRY(hashing) link;
 	uint64_t round;		/* each connection has one task in a round; 0 = it goes first */
 	struct call *call;
 	struct arena arena;
@@ -21,7 +21,7 @@ struct task {
 	bool worked;
 };
 
-static TAILQ_HEAD(task_list, task) tasks = TAILQ_HEAD_INITIALIZER(tasks);
+static TAILQ_HEAD(task_list, hashing) tasks = TAILQ_HEAD_INITIALIZER(tasks);
 static uint64_t present_round = 1;
 static size_t n_tasks;
 static struct source finished;
@@ -30,14 +30,14 @@ static bool running;	/* for the first task */
 
 static void *run(void *task)
 {
-	struct task *t = task;
+	struct hashing *t = task;
 
 	t->worked = password_hash(t->password, t->like, t->hash);
 	eventfd_write(finished.fd, 1);
 	return NULL;
 }
 
-static void drop(struct task *t)
+static void drop(struct hashing *t)
 {
 	TAILQ_REMOVE(&tasks, t, link);
 	n_tasks--;
@@ -49,7 +49,7 @@ static void drop(struct task *t)
 
 static void start_next(void)
 {
-	struct task *t;
+	struct hashing *t;
 
 	while (!running && (t = TAILQ_FIRST(&tasks))) {
 		present_round = MAX(present_round, t->round);
@@ -71,7 +71,7 @@ static void join(void)
 
 static void thread_finished(struct source *source, uint32_t events)
 {
-	struct task *t = TAILQ_FIRST(&tasks);
+	struct hashing *t = TAILQ_FIRST(&tasks);
 
 	(void)source;
 	(void)events;
@@ -88,7 +88,7 @@ static void thread_finished(struct source *source, uint32_t events)
 static uint64_t next_round(const struct conn *conn)
 {
 	uint64_t round = present_round;
-	const struct task *t;
+	const struct hashing *t;
 
 	for (t = TAILQ_FIRST(&tasks); t; t = TAILQ_NEXT(t, link))
 		if (t->call->conn == conn)
@@ -97,9 +97,9 @@ static uint64_t next_round(const struct conn *conn)
 }
 
 /* A full queue loses its last task, which is of the connection that has the most. */
-static void enqueue(struct task *new)
+static void enqueue(struct hashing *new)
 {
-	struct task *t = TAILQ_LAST(&tasks, task_list);
+	struct hashing *t = TAILQ_LAST(&tasks, task_list);
 
 	while (t && t->round > new->round && t != TAILQ_FIRST(&tasks))
 		t = TAILQ_PREV(t, task_list, link);
@@ -119,7 +119,7 @@ static void enqueue(struct task *new)
 void hashing_add(struct call *call, const void *request, const char *password, const char *like,
 		 hashed_cb done)
 {
-	struct task *t;
+	struct hashing *t;
 
 	/* The memory of a long request would fill its lane while it waits. */
 	if (call->ticket.kept[call->ticket.lane] > CALL_SHORT)
@@ -132,7 +132,7 @@ void hashing_add(struct call *call, const void *request, const char *password, c
 		loop_watch(&finished, EPOLLIN);
 	}
 	t = allocate(sizeof(*t));
-	*t = (struct task){ .call = call, .done = done };
+	*t = (struct hashing){ .call = call, .done = done };
 	t->request = wire_copy(&t->arena, request);
 	memcpy(t->password, password, strnlen(password, PASSWORD_MAX));
 	memcpy(t->like, like, strnlen(like, HASH_SIZE - 1));

@@ -1,46 +1,40 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Long answers go in steps, while their clients have room. The jobs take turns, and each turn of
- * the loop does a bounded amount of their work (E16). The first step of a job has a queue of its
- * own, so that a single event or a short page does not wait for a step of each long list.
- */
+/* Long answers go in steps, while their clients have room. Each job is a task of its connection. */
+#include <sys/resource.h>
+
 #include "server.h"
 
-#define TURN_VISITS	4096	/* for each queue */
-#define EXTRA_MAX	16384
-#define STEP_COST	16	/* visits for a step as such */
+#define STEP_BYTES	(16 * KIB)
+#define TLS_STEP_BYTES	(8 * KIB)	/* they are encrypted at once, without a look at the clock */
+#define STEP_COST	16		/* visits for a step as such */
+#define NEW_VISITS	768		/* suffice for an answer of 64 KiB */
+#define OWED_MAX	16384
 
-TAILQ_HEAD(job_queue, job);
+static struct answer part = { .is_late = turn_is_over };
+static size_t owed;	/* visits that this turn must spend on events */
 
-static struct job_queue fresh = TAILQ_HEAD_INITIALIZER(fresh);
-static struct job_queue lasting = TAILQ_HEAD_INITIALIZER(lasting);
-static struct answer part;
-static size_t extra;
+static void run_step(struct task *task);
 
-static void enqueue(struct job *job, struct job_queue *queue)
+static void enqueue(struct job *job)
 {
-	if (job->queue)
-		return;
-	job->queue = queue;
-	TAILQ_INSERT_TAIL(queue, job, link);
-}
+	const enum task_class first = job->sends_events ? CLASS_NEW_EVENTS : CLASS_NEW;
+	const enum task_class later = job->sends_events ? CLASS_EVENTS : CLASS_ANSWERS;
 
-static void dequeue(struct job *job)
-{
-	if (job->queue)
-		TAILQ_REMOVE(job->queue, job, link);
-	job->queue = NULL;
+	job->task.step = run_step;
+	task_add(&job->task, &job->call->conn->tasks, job->new_visits ? first : later);
 }
 
 void job_wake(struct job *job)
 {
-	enqueue(job, &fresh);
+	if (!job->task.queue)
+		job->new_visits = NEW_VISITS;
+	enqueue(job);
 }
 
 void job_resume(struct call *call)
 {
 	if (call->job)
-		enqueue(call->job, &lasting);
+		enqueue(call->job);
 }
 
 void job_end(struct call *call)
@@ -49,62 +43,98 @@ void job_end(struct call *call)
 
 	if (!job)
 		return;
-	dequeue(job);
+	task_cancel(&job->task);
 	call->job = NULL;
 	job->free(job);
 }
 
-void jobs_allow(uint64_t visits)
+void job_expect(struct job *job, uint64_t bytes)
 {
-	extra = (size_t)MIN(extra + visits, EXTRA_MAX);
+	job->is_bulk = bytes && disk_is_bulk(server.store->disk, bytes);
+	job->reads_ahead &= job->is_bulk;
+	if (job->is_bulk)
+		disk_begin_bulk(server.store->disk);
 }
 
-/* Returns the visits that it has made. */
-static size_t step(struct job *job)
+void jobs_allow(uint64_t visits)
 {
+	owed = (size_t)MIN(owed + visits, OWED_MAX);
+}
+
+static void read_ahead(bool on)
+{
+	if (server.store)
+		disk_read_ahead(server.store->disk, on);
+}
+
+static long page_faults(void)
+{
+	struct rusage usage;
+
+	getrusage(RUSAGE_THREAD, &usage);
+	return usage.ru_majflt;
+}
+
+/* Requests for pages that are in the cache would slow a list down, so the first fault is awaited. */
+static bool call_step(struct job *job, size_t room)
+{
+	const bool watches_faults = job->is_bulk && !job->reads_ahead;
+	const long faults = watches_faults ? page_faults() : 0;
+	bool goes_on;
+
+	read_ahead(job->reads_ahead);
+	goes_on = job->step(job, &part, room);
+	read_ahead(false);
+	if (watches_faults && job->is_bulk)
+		job->reads_ahead = page_faults() > faults;
+	return goes_on;
+}
+
+static void run_step(struct task *task)
+{
+	struct job *job = container_of(task, struct job, task);
 	struct call *call = job->call;
-	const size_t room = call_room(call);
+	struct conn *conn = call->conn;
+	const size_t most = conn->tls ? TLS_STEP_BYTES : STEP_BYTES, room = call_room(call);
 	bool goes_on;
 
 	part.bytes.length = 0;
 	part.visits = STEP_COST;
-	goes_on = room && job->step(job, &part, room);
-	dequeue(job);
+	part.next_look = STEP_COST + LOOK_VISITS;
+	/* The step may wake its own job, which must not count as new work. */
+	enqueue(job);
+	goes_on = room && call_step(job, MIN(room, most));
+	task_cancel(task);
+	if (job->sends_events)
+		owed -= MIN(owed, part.visits);
+	job->new_visits -= MIN(job->new_visits, part.visits);
+	if (goes_on && !call->ended)
+		enqueue(job);
+	/* Encryption may cost more than the step, so it counts against the same time slice. */
 	if (call->ended)
 		job_end(call);
-	else if (goes_on)
-		enqueue(job, &lasting);
-	return part.visits;
-}
-
-static size_t run(struct job_queue *queue, size_t visits)
-{
-	size_t spent = 0;
-
-	while (spent < visits && !TAILQ_EMPTY(queue))
-		spent += step(TAILQ_FIRST(queue));
-	return spent;
-}
-
-bool jobs_are_due(void)
-{
-	return !TAILQ_EMPTY(&fresh) || !TAILQ_EMPTY(&lasting);
+	else if (conn->tls && call->out.length >= most)
+		conn_prepare(conn);
 }
 
 void jobs_run(void)
 {
-	const size_t visits = TURN_VISITS + extra;
-	size_t spent = 0;
-
-	extra = 0;
-	if (!jobs_are_due())
-		return;
-	run(&fresh, TURN_VISITS);
-	/* One turn may have made more events than a stream has room for. */
-	while (spent < visits && !TAILQ_EMPTY(&lasting)) {
-		spent += run(&lasting, visits - spent);
+	read_ahead(false);
+	if (tasks_are_due(ALL_CLASSES)) {
+		/* The short answers of this turn do not wait for the background work. */
 		conns_flush();
+		tasks_run(ALL_CLASSES, clock_now);
 	}
-	if (!jobs_are_due() || part.bytes.room > 2 * MESSAGE_MAX)
+	while (owed) {
+		/* One turn may have made more events than a stream has room for. */
+		conns_flush();
+		if (tasks_are_due(BIT(CLASS_NEW_EVENTS)))
+			tasks_run(BIT(CLASS_NEW_EVENTS), clock_now);
+		else if (tasks_are_due(BIT(CLASS_EVENTS)))
+			tasks_run(BIT(CLASS_EVENTS), clock_now);
+		else
+			owed = 0;
+	}
+	if (part.bytes.room && (!tasks_are_due(ALL_CLASSES) || part.bytes.room > 2 * MESSAGE_MAX))
 		buffer_clear(&part.bytes);
 }

@@ -10,8 +10,6 @@
 #include "store/cursor.h"
 #include "store/outline.h"
 
-#define PROMPT_BYTES	(64 * KIB)	/* a longer answer waits for a step of its own */
-
 struct list {
 	struct job job;
 	struct arena arena;
@@ -130,8 +128,9 @@ static bool cursor_step(struct job *job, struct answer *part, size_t room)
 	}
 	if (!c->measured) {
 		cursor_measure(c, part, STEP_VISITS);
-		if (!c->measured || c->length > PROMPT_BYTES)
+		if (!c->measured)
 			return true;
+		job->is_bulk = c->is_bulk;
 	}
 	if (l->header.length) {
 		call_send_begin(job->call, l->header.length + c->length);

@@ -13,6 +13,7 @@
 #define BARRIERS_BURST	4	/* so many begin at once, and further ones are paced */
 #define PACE_MIN	(SECOND / 2000)
 #define TURN_VISITS	4096	/* after which the reads wait for the next turn of the loop */
+#define AT_ONCE_VISITS	256	/* after which a serializable read queues like the others */
 #define PROBE_TICKS	(SECOND / TICK)
 
 struct read {
@@ -59,7 +60,7 @@ void read_add(struct call *call, struct arena *arena, const void *request, bool 
 	struct read *r;
 
 	/* The requests of a stream keep their order. */
-	if (!linearizable && server.serving && !call->holds && (spent < TURN_VISITS || is_probe))
+	if (!linearizable && server.serving && !call->holds && (spent < AT_ONCE_VISITS || is_probe))
 		return serve(call, request);
 	if (linearizable) {
 		reads_want_barrier();
@@ -160,15 +161,47 @@ bool reads_can_serve(void)
 	return server.serving && first_due(TAILQ_FIRST(&reads));
 }
 
-/* However long the reads take, the log and the clients get their turn between them (E16). */
-void reads_serve(void)
+/* Serves the oldest read of each connection. Returns true if it has passed over any other. */
+static bool serve_one_each(void)
+{
+	struct read *r, *later = TAILQ_FIRST(&reads);
+	static uint64_t turn;
+	bool has_more = false;
+
+	turn++;
+	while (server.serving && spent < TURN_VISITS && (r = first_due(later))) {
+		struct conn *conn = r->call->conn;
+
+		later = TAILQ_NEXT(r, link);
+		if (conn && conn->served_in == turn) {
+			has_more = true;
+			continue;
+		}
+		if (conn)
+			conn->served_in = turn;
+		read_end(r, r->serve);
+	}
+	return has_more;
+}
+
+static void serve_oldest(uint64_t end)
 {
 	struct read *r, *later = TAILQ_FIRST(&reads);
 
-	for (spent = 0; server.serving && spent < TURN_VISITS && (r = first_due(later));) {
+	while (server.serving && spent < TURN_VISITS && (r = first_due(later))) {
 		later = TAILQ_NEXT(r, link);
 		read_end(r, r->serve);
+		if (clock_now() >= end)
+			break;
 	}
+}
+
+/* E18: a burst of reads delays neither the log, nor the single read of another connection. */
+void reads_serve(void)
+{
+	spent = 0;
+	if (serve_one_each())
+		serve_oldest(clock_now() + TURN_TIME);
 }
 
 static bool waits_for_group(const struct read *r)

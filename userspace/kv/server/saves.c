@@ -7,12 +7,18 @@
 #include "store/backup.h"
 
 #define SAVES_MAX	8	/* at a time; each has a copy of the leases and the accounts */
+#define IMPORT_VISITS	2048	/* for the keys of one step of an import */
+#define HASH_BYTES	(2 * KIB)	/* at a time */
 
 struct save {
 	struct job job;
 	struct scan scan;
 	struct buffer unsent;
+	size_t hashed;		/* of these bytes */
 	size_t opened;		/* where the step begins that takes keys */
+	bool is_open;
+	size_t step_visits;	/* for its keys; the clock must not change the file */
+	int64_t keys_before;	/* that step */
 	Kv__Import end;
 	crypto_hash_sha256_state sum;
 	uint64_t sent, expected;	/* bytes */
@@ -38,15 +44,24 @@ static void add_key(struct scan *scan, const struct key *k, const struct version
 	s->end.count++;
 }
 
-static void add_keys(struct save *s, struct answer *part, size_t room)
+static void add_keys(struct save *s, struct answer *part)
 {
-	const int64_t before = s->end.count;
+	const size_t before = part->visits;
 	size_t padding;
 
-	s->opened = backup_open_step(&s->unsent);
-	scan_step(&s->scan, add_key, part, MIN(STEP_VISITS, room / 128));
+	if (!s->is_open) {
+		s->is_open = true;
+		s->step_visits = 0;
+		s->opened = backup_open_step(&s->unsent);
+		s->keys_before = s->end.count;
+	}
+	scan_step(&s->scan, add_key, part, before + IMPORT_VISITS - s->step_visits);
+	s->step_visits += part->visits - before;
+	if (s->step_visits < IMPORT_VISITS && !s->scan.done)
+		return;
+	s->is_open = false;
 	backup_close_step(&s->unsent, s->opened);
-	if (s->end.count == before)
+	if (s->end.count == s->keys_before)
 		s->unsent.length = s->opened;
 	if (!s->scan.done)
 		return;
@@ -64,12 +79,31 @@ static void send_blob(const struct save *s, struct bytes blob, uint64_t remainin
 	call_send(s->job.call, buffer_bytes(out));
 }
 
+static void send_keys(struct save *s, struct answer *part, size_t room)
+{
+	const size_t end = MIN(s->unsent.length, room);
+	size_t length;
+
+	for (; s->hashed < end; s->hashed += length) {
+		if (step_is_over(part, STEP_VISITS))
+			return;
+		length = MIN(end - s->hashed, HASH_BYTES);
+		crypto_hash_sha256_update(&s->sum, s->unsent.data + s->hashed, length);
+		part->visits += LOOK_VISITS;
+	}
+	s->sent += s->hashed;
+	/* The exact length would need a pass of its own. Only the last message has 0. */
+	send_blob(s, (struct bytes){ s->unsent.data, s->hashed },
+		  s->expected - MIN(s->expected, s->sent) + crypto_hash_sha256_BYTES, &part->bytes);
+	buffer_consume(&s->unsent, s->hashed);
+	s->hashed = 0;
+}
+
 static bool save_step(struct job *job, struct answer *part, size_t room)
 {
 	struct save *s = container_of(job, struct save, job);
 	const enum error error = s->scan.done ? ERR_NONE : scan_check(&s->scan, server.store);
 	uint8_t sum[crypto_hash_sha256_BYTES];
-	struct bytes blob;
 
 	if (error == ERR_COMPACTED)
 		refusal_note(REFUSED_OVERTAKEN, job->call->conn, NULL);
@@ -83,17 +117,10 @@ static bool save_step(struct job *job, struct answer *part, size_t room)
 		call_fail(job->call, ERR_NONE);
 		return false;
 	}
-	if (!s->unsent.length)
-		add_keys(s, part, room);
-	blob = (struct bytes){ s->unsent.data, MIN(s->unsent.length, room) };
-	if (!blob.length)
-		return true;
-	part->visits += blob.length / 128;
-	crypto_hash_sha256_update(&s->sum, blob.data, blob.length);
-	s->sent += blob.length;
-	/* The exact length would need a pass of its own. Only the last message has 0. */
-	send_blob(s, blob, s->expected - MIN(s->expected, s->sent) + sizeof(sum), &part->bytes);
-	buffer_consume(&s->unsent, blob.length);
+	if (s->is_open || !s->unsent.length)
+		add_keys(s, part);
+	else
+		send_keys(s, part, room);
 	return true;
 }
 
@@ -128,5 +155,6 @@ void snapshot_serve(struct call *call, const void *request)
 	s->expected = s->unsent.length + (uint64_t)server.store->live_bytes -
 		      server.store->live_keys * RECORD_COST;
 	crypto_hash_sha256_init(&s->sum);
+	job_expect(&s->job, s->expected);
 	job_resume(call);
 }

@@ -4,6 +4,8 @@
 
 #define NOTICE_TIME	(SECOND / 2)	/* for a client to learn that the server stops */
 #define DRAIN_TIME	(2 * SECOND)
+#define SWEEP_STEP	256		/* changes and records that a step of a compaction handles */
+#define SWEEP_OWED_MAX	2000
 
 static uint64_t next_tick;
 static bool draining;
@@ -72,6 +74,31 @@ static bool has_dead_records(void)
 	return server.store && compaction_is_due(server.store);
 }
 
+static struct task_owner own_tasks;
+
+static void sweep(struct task *task)
+{
+	if (has_dead_records())
+		compaction_step(server.store, SWEEP_STEP);
+	if (has_dead_records())
+		task_add(task, &own_tasks, CLASS_COMPACTION);
+}
+
+/* Writers pay for twice the dead records that they can make, so they do not outrun the sweeps. */
+static void compact(void)
+{
+	static struct task task = { .step = sweep };
+	struct store *s = server.store;
+
+	if (!s)
+		return;
+	if (s->unswept && compaction_is_due(s))
+		compaction_step(s, (uint32_t)MIN(4 * s->unswept, SWEEP_OWED_MAX));
+	s->unswept = 0;
+	if (compaction_is_due(s))
+		task_add(&task, &own_tasks, CLASS_COMPACTION);
+}
+
 /* A burst may pause "apply" for a moment, which is no reason to send clients away. */
 static bool can_serve(void)
 {
@@ -102,10 +129,9 @@ void server_turn(int timeout)
 	jobs_run();
 	conns_flush();
 	calls_offer_room();
-	if (has_dead_records())
-		compaction_step(server.store);
+	compact();
 	/* Sending may have made room for answers, or have let HTTP/1.1 read its next request. */
-	has_backlog = calls_resume() || reads_can_serve() || jobs_are_due() || has_dead_records() ||
+	has_backlog = calls_resume() || reads_can_serve() || tasks_are_due(ALL_CLASSES) ||
 		      (server.has_work && server.log);
 }
 

@@ -350,29 +350,34 @@ void query_serve(struct call *call, const void *request, query_cb query, right_c
 void range_serve(struct call *call, const void *request);
 
 /* jobs.c */
-#define STEP_VISITS	2048
+#define STEP_VISITS	2048	/* the end of the turn may stop a step sooner */
 
 /* May use the empty @part, and counts its work there. Returns true if there is more to do. */
 typedef bool (*step_cb)(struct job *job, struct answer *part, size_t room);
 
 /* The work for one call. It ends with the call. */
 struct job {
-	TAILQ_ENTRY(job) link;
-	struct job_queue *queue;	/* NULL = it has no work, or its call has no room */
+	struct task task;	/* not queued while it has no work, or its call has no room */
 	struct call *call;
 	step_cb step;
 	void (*free)(struct job *job);
 	/* U5: the rights have changed, and no step has run since. May be NULL. */
 	void (*recheck)(struct job *job);
+	size_t new_visits;	/* for which it counts as new */
+	bool sends_events;
+	bool is_bulk;		/* see disk_is_bulk() */
+	bool reads_ahead;	/* it is, and a step has waited for the disk */
 };
 
 /* The job has new work, which may be short. */
 void job_wake(struct job *job);
 void job_resume(struct call *call);
 void job_end(struct call *call);
-/* Lets this turn of the loop do more work. */
+/* The job will read so many bytes of the store. */
+void job_expect(struct job *job, uint64_t bytes);
+/* Makes this turn of the loop spend so much on events, however long that takes. */
 void jobs_allow(uint64_t visits);
-bool jobs_are_due(void);
+/* Runs the background work of one turn, which includes the tasks that are no jobs. */
 void jobs_run(void);
 
 /* pages.c */

@@ -255,9 +255,26 @@ static size_t batch_room(const struct watch *w, size_t room)
 	return w->live && revision() - w->next < LIVE_LAG ? 1 : room;
 }
 
+/* A watch can be cancelled only between two messages, so one that fits goes in one step. */
+static void write_batch(struct watch *w, struct answer *part, size_t room, size_t whole_room)
+{
+	struct watch_stream *s = w->stream;
+
+	/* More full batches are likely to follow. */
+	if (s->batch.length >= room && !s->job.is_bulk)
+		job_expect(&s->job, UINT64_MAX);
+	if (s->batch.length <= whole_room) {
+		part->next_look = SIZE_MAX;
+		room = whole_room;
+	}
+	batch_write(&s->batch, server.store, &w->wants, part, WRITE_VISITS, room);
+	call_send_part(s->job.call, buffer_bytes(&part->bytes));
+}
+
 static void catch_up(struct watch *w, struct answer *part, size_t room)
 {
 	struct watch_stream *s = w->stream;
+	const size_t whole_room = call_room(s->job.call);
 	struct batch *b = &s->batch;
 
 	if (!s->busy)
@@ -272,8 +289,7 @@ static void catch_up(struct watch *w, struct answer *part, size_t room)
 		if (b->length)
 			begin_events(w, b, &part->bytes);
 	}
-	batch_write(b, server.store, &w->wants, part, WRITE_VISITS, room);
-	call_send_part(s->job.call, buffer_bytes(&part->bytes));
+	write_batch(w, part, room, whole_room);
 	if (b->length)
 		return;
 	s->busy = b->is_fragment;
@@ -499,6 +515,8 @@ static bool stream_step(struct job *job, struct answer *part, size_t room)
 		drop_request(s);
 	}
 	pay_progress(s);
+	if (TAILQ_EMPTY(&s->behind))
+		job_expect(job, 0);
 	return !TAILQ_EMPTY(&s->behind);
 }
 
@@ -520,6 +538,7 @@ static struct watch_stream *stream_open(struct call *call)
 
 	s->job = (struct job){ .call = call, .step = stream_step, .free = stream_free };
 	s->job.recheck = stream_recheck;
+	s->job.sends_events = true;
 	call->job = &s->job;
 	s->watches.compare = compare_ids;
 	s->progress_at = server.now + server.options.progress_interval;

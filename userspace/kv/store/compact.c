@@ -8,7 +8,6 @@
 #include "store.h"
 
 #define COMPACT_STEP	1000	/* most revisions by which the history exceeds its setting */
-#define SWEEP_STEP	2000	/* changes and records that a sweep handles in one step */
 #define HELD_MIN	(8 * QUOTA_MIN)
 
 /* Handles one change of a sweep. Returns false if *@steps has not sufficed. */
@@ -136,10 +135,10 @@ static bool sweep_index(struct store *s, const struct change *c, uint32_t *steps
 }
 
 /* A deletion at the goal stays, so the next pass sees the changes of that revision again. */
-static void sweep_step(struct store *s, struct sweep *sweep, int64_t goal, sweep_cb handle)
+static void sweep_step(struct store *s, struct sweep *sweep, int64_t goal, sweep_cb handle,
+		       uint32_t steps)
 {
 	const struct change *c, *end;
-	uint32_t steps = SWEEP_STEP;
 
 	if (sweep->done == sweep->goal)
 		*sweep = (struct sweep){ goal, sweep->done, { sweep->done, 0 } };
@@ -181,15 +180,15 @@ bool compaction_is_due(const struct store *s)
 	       s->in_index.done < unheld(s, s->in_file.done);
 }
 
-void compaction_step(struct store *s)
+void compaction_step(struct store *s, uint32_t steps)
 {
 	const uint8_t *first;
 
 	if (s->in_file.done < s->state.compacted)
-		sweep_step(s, &s->in_file, s->state.compacted, sweep_file);
+		sweep_step(s, &s->in_file, s->state.compacted, sweep_file, steps);
 	if (s->in_index.done >= unheld(s, s->in_file.done))
 		return;
-	sweep_step(s, &s->in_index, unheld(s, s->in_file.done), sweep_index);
+	sweep_step(s, &s->in_index, unheld(s, s->in_file.done), sweep_index, steps);
 	first = (const uint8_t *)changes_from(s, s->in_index.done);
 	buffer_consume(&s->changes, (size_t)(first - s->changes.data));
 	buffer_shrink(&s->changes);

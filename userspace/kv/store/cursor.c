@@ -131,6 +131,7 @@ static void measure_key(struct cursor *c, const struct key *k, struct answer *a)
 	if (c->known.length && bytes_compare(key_name(k), buffer_bytes(&c->known)) >= 0) {
 		c->total += c->count;
 		c->has_total = true;
+		c->continues = !c->count;
 		buffer_clear(&c->known);
 	}
 	if (v && !c->more.length && !c->range->count_only &&
@@ -139,13 +140,26 @@ static void measure_key(struct cursor *c, const struct key *k, struct answer *a)
 	c->count += !!v;
 }
 
+/* Only the second page of a list shows that its client wants more than the first. */
+static void plan_reads(struct cursor *c, struct disk *d)
+{
+	const bool is_page = c->more.length;
+	const uint64_t rest = is_page ? (uint64_t)c->length / c->records * c->total : c->length;
+
+	if (!disk_is_bulk(d, rest))
+		return;
+	if (!c->continues)
+		disk_begin_bulk(d);
+	c->is_bulk = !is_page || c->continues;
+}
+
 void cursor_measure(struct cursor *c, struct answer *a, size_t visits)
 {
 	const struct span span = span_from(c, &c->next);
 	const struct key *k = key_first(c->hold.store, span);
 	const size_t before = a->bytes.length;
 
-	while (k && a->visits < visits) {
+	while (k && !step_is_over(a, visits)) {
 		measure_key(c, k, a);
 		k = c->has_total && c->more.length ? NULL : key_next(k, span);
 	}
@@ -154,6 +168,7 @@ void cursor_measure(struct cursor *c, struct answer *a, size_t visits)
 	if (c->measured) {
 		c->total = c->has_total ? c->total : c->count;
 		leave_tally(c, c->hold.store);
+		plan_reads(c, c->hold.store->disk);
 		add_counts(c, &a->bytes);
 	}
 	/* This pass encodes fields only to learn their length. */
@@ -169,8 +184,9 @@ void cursor_write(struct cursor *c, struct answer *a, size_t visits, size_t room
 	const struct key *k;
 
 	for (k = key_first(s, span); k && c->records; k = key_next(k, span)) {
-		if (a->visits++ >= visits || a->bytes.length >= room)
+		if (a->bytes.length >= room || step_is_over(a, visits))
 			return buffer_set(&c->next, key_name(k));
+		a->visits++;
 		v = key_at(k, c->revision);
 		if (!v || !range_wants(s, c->range, k, v, a))
 			continue;

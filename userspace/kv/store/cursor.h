@@ -24,6 +24,8 @@ struct cursor {
 	size_t total;		/* that count, to which @count is added at @known */
 	bool has_total;
 	unsigned int tally;	/* the tally of the previous page, or TALLIES */
+	bool continues;		/* it begins where another page has ended */
+	bool is_bulk;		/* see disk_read_ahead(); known once it is measured */
 	bool measured, written;
 };
 
@@ -32,7 +34,7 @@ void cursor_open(struct cursor *c, struct store *s, const Kv__Range *r);
 void cursor_close(struct cursor *c);
 /* Must precede each step. @s may be a store that has replaced the first one. */
 enum error cursor_check(const struct cursor *c, const struct store *s);
-/* Both stop when @a has had @visits. Only the second adds bytes, up to @room and one record. */
+/* Both stop at step_is_over(). Only the second adds bytes, up to @room and one record. */
 void cursor_measure(struct cursor *c, struct answer *a, size_t visits);
 void cursor_write(struct cursor *c, struct answer *a, size_t visits, size_t room);
 

@@ -38,6 +38,9 @@
 /* In the version of a file. Releases before 0.5 would count dead records, and refuse this bit. */
 #define MARK_DEAD	0x80000000U
 #define RECORD_MAX	(4 * MIB)
+#define BULK_BYTES	(8 * MIB)	/* a bulk reader needs so much, or this part of the file */
+#define BULK_SHARE	32
+#define BURST_MIN	MIB
 #define CHECK_SECONDS	600	/* of CPU time; a damaged file can make LMDB loop */
 #define CHECK_NAME	"paxos-kv: check"	/* argv[0] of the child that checks a file */
 
@@ -64,6 +67,9 @@ struct disk {
 	uint64_t total;		/* sum of the checksums in the file */
 	bool checking;		/* this is the child of disk_is_sound() */
 	disk_watcher watcher;
+	struct ahead ahead;
+	bool reads_ahead;
+	uint64_t burst;		/* bytes from the file since disk_read_ahead() */
 };
 
 struct frozen {
@@ -182,6 +188,46 @@ static bool move(const struct disk *d, MDB_cursor *cursor, MDB_cursor_op op, str
 	return true;
 }
 
+/* A damaged file may have any length there. */
+static struct bytes extent_of(const MDB_val *value)
+{
+	return (struct bytes){ value->mv_data, MIN(value->mv_size, RECORD_MAX + SUM_SIZE) };
+}
+
+bool disk_is_bulk(const struct disk *d, uint64_t bytes)
+{
+	MDB_envinfo info;
+
+	must(d, mdb_env_info(d->env, &info));
+	return bytes >= MIN((uint64_t)info.me_last_pgno * (size_t)getpagesize() / BULK_SHARE,
+			    BULK_BYTES);
+}
+
+void disk_begin_bulk(struct disk *d)
+{
+	ahead_reset(&d->ahead);
+}
+
+void disk_read_ahead(struct disk *d, bool on)
+{
+	d->reads_ahead = on;
+	d->burst = 0;
+}
+
+/* An atomic step, such as a sort by values, does not know in advance how much it will read. */
+static void fetch(struct disk *d, struct bytes record)
+{
+	if (!d->reads_ahead && d->burst >= BURST_MIN && disk_is_bulk(d, d->burst)) {
+		disk_begin_bulk(d);
+		d->reads_ahead = true;
+	}
+	d->burst += record.length;
+	if (d->reads_ahead)
+		ahead_around(&d->ahead, record);
+	else
+		ahead_record(record);
+}
+
 struct bytes disk_get(struct disk *d, struct label label)
 {
 	const struct edit *e = layers_find(&d->edits, &label);
@@ -191,6 +237,7 @@ struct bytes disk_get(struct disk *d, struct label label)
 		return e->record;
 	if (e || !seek(d, d->cursor, label, &value))
 		give_up(d, "a record is missing");
+	fetch(d, extent_of(&value));
 	return verified(d, &label, &value);
 }
 
@@ -251,6 +298,7 @@ static bool walk(struct frozen *f, struct label at, disk_cb cb, void *data)
 {
 	const struct edit *e = layers_find(&f->edits, &at) ? : layers_above(&f->edits, &at);
 	const struct disk *d = f->disk;
+	struct ahead ahead = { NULL };
 	bool in_file, more = true;
 	MDB_cursor *cursor;
 	MDB_val value;
@@ -263,6 +311,7 @@ static bool walk(struct frozen *f, struct label at, disk_cb cb, void *data)
 		const bool is_dead = places_reach(&f->dead, order < 0 ? &at : &e->label);
 
 		if (order < 0) {
+			ahead_after(&ahead, extent_of(&value));
 			more = is_dead || cb(&at, verified(d, &at, &value), data);
 		} else {
 			more = is_dead || !e->record.data || cb(&e->label, e->record, data);
@@ -271,6 +320,7 @@ static bool walk(struct frozen *f, struct label at, disk_cb cb, void *data)
 		if (order <= 0)
 			in_file = move(d, cursor, MDB_NEXT, &at, &value);
 	}
+	ahead_reset(&ahead);
 	mdb_cursor_close(cursor);
 	return more;
 }
@@ -369,6 +419,7 @@ struct disk *disk_reopen(const struct disk *d, struct position *at)
 void disk_close(struct disk *d)
 {
 	dead_free(&d->dead);
+	ahead_reset(&d->ahead);
 	buffer_free(&d->plan.stops);
 	layers_drop(&d->sealed, d->sealed.count);
 	layers_drop(&d->edits, d->edits.count);

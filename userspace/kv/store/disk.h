@@ -95,6 +95,12 @@ size_t disk_unflushed(const struct disk *d);
 
 /* The record must exist. Its bytes are valid until the next disk_settle() or stop. */
 struct bytes disk_get(struct disk *d, struct label label);
+/* Would a reader of so many bytes gain by read-ahead? */
+bool disk_is_bulk(const struct disk *d, uint64_t bytes);
+/* Such a reader begins, so the page cache may have lost what was read ahead for earlier ones. */
+void disk_begin_bulk(struct disk *d);
+/* Sets the way of disk_get(), which also switches it on if it reads much before the next call. */
+void disk_read_ahead(struct disk *d, bool on);
 void disk_put(struct disk *d, struct label at, struct bytes record);
 void disk_delete(struct disk *d, struct label label);
 /* Returns false if @cb has ended the walk. */

@@ -128,7 +128,7 @@ void batch_write(struct batch *b, struct store *s, const struct interest *i, str
 	const size_t first = a->bytes.length;
 	size_t missed = 0, before;
 
-	while (b->length && a->visits < visits && a->bytes.length - first < room) {
+	while (b->length && a->bytes.length - first < room && !step_is_over(a, visits)) {
 		if (!wants(i, c)) {
 			c = pass(s, i, c, &missed, a);
 			continue;

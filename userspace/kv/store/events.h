@@ -23,9 +23,10 @@ struct batch {
 
 /* The revision that must be held for the events from @next on. */
 int64_t interest_needs(const struct interest *i, int64_t next);
-/* Both stop when @a has had @visits. A batch ends after the revision that fills @room. */
+/* Stops when @a has had @visits. A batch ends after the revision that fills @room. */
 void batch_measure(struct batch *b, const struct store *s, const struct interest *i,
 		   struct answer *a, size_t visits, size_t room);
+/* Stops at step_is_over(). */
 void batch_write(struct batch *b, struct store *s, const struct interest *i, struct answer *a,
 		 size_t visits, size_t room);
 

@@ -267,6 +267,7 @@ static void add_change(struct store *s, struct key *k, struct record *r)
 	encode_change(s, r);
 	disk_put(s->disk, label_of(LABEL_CHANGE, (uint64_t)r->modified, index), r->encoded);
 	index_change(s, k, r, index);
+	s->unswept++;
 }
 
 void history_put(struct store *s, struct key *k, struct bytes name, struct bytes value,

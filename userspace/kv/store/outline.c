@@ -202,8 +202,9 @@ static void measure_gap(struct outline *o, struct store *s, struct answer *a, si
 	const size_t before = a->bytes.length;
 
 	for (; o->record < o->selection.records && g->length <= ANSWER_MAX; o->record++) {
-		if (a->visits++ >= visits)
+		if (step_is_over(a, visits))
 			return;
+		a->visits++;
 		g->length += excerpt_measure(s, &g->excerpt, selected_key(&o->selection, o->record),
 					     a);
 	}
@@ -231,7 +232,7 @@ static void write_gap(struct outline *o, struct store *s, struct answer *a, size
 
 	write_fields(o, a, g->offset);
 	for (; o->record < o->selection.records; o->record++) {
-		if (a->visits >= visits || a->bytes.length >= room)
+		if (a->bytes.length >= room || step_is_over(a, visits))
 			return;
 		a->visits += READ_VISITS;
 		excerpt_add(s, &g->excerpt, selected_key(&o->selection, o->record), a);
@@ -283,7 +284,7 @@ enum error outline_step(struct outline *o, struct store *s, struct answer *a, si
 			measure_gap(o, s, a, visits);
 		if (o->length > ANSWER_MAX)
 			return ERR_LONG_ANSWER;
-	} while (!o->written && a->visits < visits && a->bytes.length < room &&
+	} while (!o->written && a->bytes.length < room && !step_is_over(a, visits) &&
 		 !outline_needs_memory(o));
 	return ERR_NONE;
 }

@@ -40,7 +40,7 @@ void outline_free(struct outline *o);
 /* Will the next step select many keys? */
 bool outline_needs_memory(const struct outline *o);
 /*
- * Measures, or else adds to @a, until that has had @visits, or has @room bytes and one record.
+ * Measures, or else adds to @a, until step_is_over(), or until @a has @room bytes and one record.
  * @s may be a store that has replaced the first one.
  */
 enum error outline_step(struct outline *o, struct store *s, struct answer *a, size_t visits,

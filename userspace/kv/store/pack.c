@@ -46,11 +46,11 @@ int disk_lack_to_open(const char *path)
 
 /*
  * No flag may weaken the flush of a commit (E17). MDB_NOTLS lets another thread end the transaction
- * of a snapshot.
+ * of a snapshot. For the read-ahead, see ahead.h.
  */
 int env_open(MDB_env **env, const char *path, bool writes)
 {
-	const unsigned int flags = writes ? MDB_NOTLS : MDB_RDONLY | MDB_NOLOCK;
+	const unsigned int flags = writes ? MDB_NOTLS | MDB_NORDAHEAD : MDB_RDONLY | MDB_NOLOCK;
 	int rc = mdb_env_create(env);
 	char *lock;
 
@@ -179,12 +179,15 @@ static int copy_records(const struct step *s, struct pack *p, size_t bytes)
 {
 	MDB_val key = { p->next.length, p->next.bytes }, value;
 	int rc = mdb_cursor_get(s->cursor, &key, &value, MDB_SET_RANGE);
+	struct ahead ahead = { NULL };
 
 	while (!rc && bytes) {
+		ahead_after(&ahead, (struct bytes){ value.mv_data, value.mv_size });
 		bytes -= MIN(bytes, value.mv_size + LABEL_MAX);
 		rc = mdb_put(s->to, s->dbi, &key, &value, MDB_APPEND) ? :
 		     mdb_cursor_get(s->cursor, &key, &value, MDB_NEXT);
 	}
+	ahead_reset(&ahead);
 	if (!rc && key.mv_size != p->next.length)
 		return MDB_CORRUPTED;
 	if (!rc)

@@ -6,9 +6,8 @@
 #ifndef KV_PACK_H
 #define KV_PACK_H
 
+#include "ahead.h"
 #include "disk.h"
-
-#define MAP_SIZE	(sizeof(size_t) > 4 ? (size_t)(64ULL << 30) : 1024 * MIB)
 
 struct MDB_env;
 struct MDB_txn;

@@ -35,7 +35,7 @@ void scan_step(struct scan *scan, scan_cb cb, struct answer *a, size_t visits)
 	const struct span rest = { buffer_bytes(&scan->next), scan->span.end };
 	const struct key *k;
 
-	for (k = key_first(scan->hold.store, rest); k && a->visits < visits;
+	for (k = key_first(scan->hold.store, rest); k && !step_is_over(a, visits);
 	     k = key_next(k, rest)) {
 		a->visits += 1 + key_name(k).length / 128;
 		cb(scan, k, key_at(k, scan->revision), a);

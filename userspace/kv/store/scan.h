@@ -25,7 +25,7 @@ void scan_open(struct scan *scan, struct store *s, struct span keys, int64_t rev
 void scan_close(struct scan *scan);
 /* Must precede each step. @s may be a store that has replaced the first one. */
 enum error scan_check(const struct scan *scan, const struct store *s);
-/* Stops when @a has had @visits. */
+/* Stops at step_is_over(). */
 void scan_step(struct scan *scan, scan_cb cb, struct answer *a, size_t visits);
 
 static inline struct span span_of_all(void)

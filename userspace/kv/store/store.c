@@ -110,7 +110,7 @@ static void store_record(struct store *s)
 {
 	/* E7: after the sweeps, each dead record is either discarded or held. */
 	while (compaction_is_due(s))
-		compaction_step(s);
+		compaction_step(s, UINT32_MAX);
 	store_put_message(s, label_of(LABEL_STATE, 0, 0), &s->state);
 	pieces_commit(s);
 }

@@ -4,7 +4,7 @@
  * log, so nothing in this folder reads a clock or an option (E3). The file has the records. The
  * memory has an index of them, which store_open() builds.
  *
- * Documentation/spec/kv.rst has the formats, and the rules E1 to E17.
+ * Documentation/spec/kv.rst has the formats, and the rules E1 to E18.
  */
 #ifndef KV_STORE_H
 #define KV_STORE_H
@@ -27,6 +27,7 @@
 #define TRIAL_VISITS	128
 #define TRIAL_BYTES	(15 * KIB)
 #define READ_VISITS	8	/* the work of finding and sending a record, beside its bytes */
+#define LOOK_VISITS	24	/* between two calls of &answer.is_late */
 #define TALLIES		256
 #define RECORD_COST	64	/* bytes that the quota counts for a record, beside its content */
 #define QUOTA_MIN	((int64_t)MIB)
@@ -130,6 +131,9 @@ struct answer {
 	bool is_trial;	/* it is full as soon as it is not short */
 	bool allows_gaps;
 	struct outline *outline;	/* NULL = it has no gap; see outline.h */
+	/* Only for the steps of a reader, and never in store_apply() (E3). */
+	bool (*is_late)(void);
+	size_t next_look;	/* @visits at which @is_late is called again */
 };
 
 /* The hooks tell the server what happens in store_apply(). They must not change the store. */
@@ -158,6 +162,7 @@ struct store {
 	struct buffer changes;		/* each struct change from @in_index.done on, in order */
 	uint32_t changed;		/* the number of changes of the next revision */
 	struct sweep in_file, in_index;
+	size_t unswept;			/* counts the changes; the server resets it */
 	struct tree holds;
 	int64_t sealed;			/* no commit has a change of a later revision */
 	struct tally tallies[TALLIES];	/* see cursor.c */
@@ -260,7 +265,8 @@ void compaction_bound_holds(struct store *s, int64_t bytes);
 /* Appends the struct place of each dead record that the finished sweeps have left to a hold. */
 void compaction_list_held(const struct store *s, struct buffer *places);
 bool compaction_is_due(const struct store *s);
-void compaction_step(struct store *s);
+/* Each sweep handles so many changes and records, which must be at least 2. */
+void compaction_step(struct store *s, uint32_t steps);
 
 /* range.c */
 bool range_needs_sort(const Kv__Range *r);
@@ -376,6 +382,19 @@ static inline bool answer_is_full(const struct answer *a)
 	if (a->is_trial)
 		return a->bytes.length > TRIAL_BYTES || a->visits > TRIAL_VISITS;
 	return a->bytes.length > ANSWER_MAX || a->visits > VISITS_MAX;
+}
+
+/* A step ends after @visits, or when its time is up. */
+static inline bool step_is_over(struct answer *a, size_t visits)
+{
+	if (a->visits >= visits)
+		return true;
+	if (!a->is_late || a->visits < a->next_look)
+		return false;
+	if (a->is_late())
+		return true;
+	a->next_look = a->visits + LOOK_VISITS;
+	return false;
 }
 
 static inline bool store_has_room(const struct store *s, size_t bytes)

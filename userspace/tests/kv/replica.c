@@ -309,7 +309,7 @@ static bool list_change(const struct label *label, struct bytes encoded, void *d
 const char *changes(struct replica *r)
 {
 	while (compaction_is_due(r->store))
-		compaction_step(r->store);
+		compaction_step(r->store, 2000);
 	disk_walk(r->store->disk, label_of(LABEL_CHANGE, 0, 0), list_change, NULL);
 	return end_listing();
 }

@@ -48,6 +48,25 @@ int mdb_env_open(MDB_env *env, const char *path, unsigned int flags, mdb_mode_t 
 	return real(env, path, flags, mode);
 }
 
+static unsigned int account_lookups, read_requests;
+
+/* The linker redirects these two. */
+struct account *__real_account_find(const struct tree *accounts, const char *name);
+struct account *__wrap_account_find(const struct tree *accounts, const char *name);
+int __wrap_madvise(void *at, size_t length, int advice);
+
+struct account *__wrap_account_find(const struct tree *accounts, const char *name)
+{
+	account_lookups++;
+	return __real_account_find(accounts, name);
+}
+
+int __wrap_madvise(void *at, size_t length, int advice)
+{
+	__atomic_add_fetch(&read_requests, at && length && advice == MADV_WILLNEED, __ATOMIC_RELAXED);
+	return 0;
+}
+
 static struct replica *begin(void)
 {
 	replicas_close();
@@ -480,7 +499,7 @@ static void e16_history_is_bounded_by_revisions_and_by_bytes(void)
 	for (i = 0; i < 300; i++) {
 		check(!apply(r, PUT("a", "1")));
 		check(state->revision - state->compacted >= MIN(i, 80));
-		compaction_step(r->store);
+		compaction_step(r->store, 2000);
 		check(key_find(r->store, text_bytes("a"))->count <= 92);
 	}
 	check(!apply(r, "{settings:{quota:1048576}}"));
@@ -767,7 +786,7 @@ static void go_on(void)
 	check(apply(busy, "%s", text) == apply(idle, "%s", text));
 	free(text);
 	if (rand() % 2)
-		compaction_step(busy->store);
+		compaction_step(busy->store, 2000);
 	most_kept = MAX(most_kept, count_held(busy));
 	check(store_used(busy->store) == store_used(idle->store));
 	if (rand() % 100)
@@ -870,7 +889,7 @@ static void e7_compaction_counts_at_once_and_deletes_in_steps(void)
 	check(!apply(r, "{compact:{revision:8003}}"));
 	used = store_used(r->store);
 	for (i = 0; compaction_is_due(r->store); i++)
-		compaction_step(r->store);
+		compaction_step(r->store, 2000);
 	check(i > 10 && r->store->keys.count == 1 && is(changes(r), "8003:a=1 "));
 	replica_reload(r);
 	check(store_used(r->store) == used);
@@ -1206,7 +1225,7 @@ static void e16_a_hold_keeps_no_more_than_the_quota(void)
 	for (i = 0; old.store; i++) {
 		check(i < 45 && !apply(r, PUT("a", "%s"), filler(250000)));
 		check(i != 30 || hold_set(&young, r->store, r->store->state.revision));
-		compaction_step(r->store);
+		compaction_step(r->store, 2000);
 	}
 	check(i > 40 && young.store && count_held(r) < 15 && !hold_set(&old, r->store, 1));
 }
@@ -1276,6 +1295,97 @@ static void u1_apply_checks_the_caller(void)
 	check(!apply(r, "{logins:{action:ROLE_GRANT,role:r,right:{permType:WRITE,key:'a'}},"
 		     AS_SERVER "}"));
 	check(!apply(r, PUT_AS("name:u")) && is(changes(r), "2:a= "));
+}
+
+#define RIGHT(action, role, keys) \
+	"{logins:{action:ROLE_" action ",role:" role ",right:{permType:WRITE," keys "}}," AS_SERVER "}"
+#define RENEW_AS(user)	"{renew:{ID:7},caller:{name:" user "}}"
+#define ATTACH_AS(user)	"{put:{key:'%s%d',lease:%d},caller:{name:" user "}}"
+
+static void u4_the_keys_of_a_lease_do_not_make_it_expensive(void)
+{
+	struct replica *r = begin_with_logins();
+	int i;
+
+	check(!apply(r, RIGHT("GRANT", "r", "key:'a',range_end:'b'")));
+	check(!apply(r, "{grant:{ID:7,TTL:5}}"));
+	for (i = 0; i < 2000; i++) {
+		account_lookups = 0;
+		check(!apply(r, i % 2 ? ATTACH_AS("u") : ATTACH_AS("root"), "a", i, 7));
+		check(!apply(r, RENEW_AS("u")) && account_lookups < 40);
+	}
+	check(!apply(r, ATTACH_AS("root"), "b", 0, 7));
+	account_lookups = 0;
+	check(apply(r, RENEW_AS("u")) == ERR_DENIED && account_lookups < 40);
+	check(!apply(r, ATTACH_AS("root"), "b", 0, 0) && !apply(r, RENEW_AS("u")));
+	check(!apply(r, RIGHT("REVOKE", "r", "key:'a',range_end:'b'")));
+	check(apply(r, RENEW_AS("u")) == ERR_DENIED);
+}
+
+static bool may_write_all_keys(const struct store *s, char *user)
+{
+	Kv__Caller caller = KV__CALLER__INIT;
+	const struct key *k;
+
+	caller.name = user;
+	for (k = LIST_FIRST(&lease_find(s, 7)->keys); k; k = LIST_NEXT(k, link))
+		if (rights_check(s, &caller, right_write_span, &(struct span){ key_name(k) }))
+			return false;
+	return true;
+}
+
+/* There are more users than a lease remembers. */
+static void u4_a_renewal_follows_each_change_of_keys_and_rights(void)
+{
+	struct replica *r = begin_with_logins();
+	unsigned int outcomes[2] = { 0 };
+	char user[16];
+	bool allowed;
+	int i;
+
+	check(!apply(r, RIGHT("GRANT", "r", "key:'a',range_end:'b'")));
+	check(!apply(r, "{logins:{action:ROLE_ADD,role:s}," AS_SERVER "}"));
+	check(!apply(r, RIGHT("GRANT", "s", "key:'b',range_end:'c'")));
+	check(!apply(r, "{grant:{ID:7,TTL:5}}") && !apply(r, "{grant:{ID:8,TTL:5}}"));
+	for (i = 0; i < 20; i++) {
+		check(!apply(r, "{logins:{action:USER_ADD,user:u%d}," AS_SERVER "}", i));
+		check(!apply(r, "{logins:{action:USER_GRANT,user:u%d,role:r}," AS_SERVER "}", i));
+	}
+	for (i = 0; i < 5000; i++) {
+		const bool is_foreign = !(rand() % 4);
+
+		if (!(rand() % 60))
+			apply(r, "{logins:{action:USER_%s,user:u%d,role:s}," AS_SERVER "}",
+			      rand() % 2 ? "GRANT" : "REVOKE", rand() % 20);
+		else if (!(rand() % 20))
+			apply(r, "{delete_range:{key:'b',range_end:'c'}," AS_SERVER "}");
+		else
+			apply(r, ATTACH_AS("root"), is_foreign ? "b" : "a",
+			      rand() % (is_foreign ? 2 : 40), 7 + rand() % 2);
+		snprintf(user, sizeof(user), "u%d", rand() % 20);
+		allowed = may_write_all_keys(r->store, user);
+		check(apply(r, RENEW_AS("%s"), user) == (allowed ? ERR_NONE : ERR_DENIED));
+		outcomes[allowed]++;
+	}
+	check(outcomes[0] > 500 && outcomes[1] > 500);
+}
+
+static void a_start_and_a_save_request_each_window_once(void)
+{
+	struct replica *r = begin();
+	size_t windows;
+	int i;
+
+	for (i = 0; i < 1000; i++)
+		check(!apply(r, "{put:{key:'%d',value:'%s'}}", i, filler(3000)));
+	replica_commit(r);
+	windows = disk_size(r->store->disk) / (128 * KIB);
+	read_requests = 0;
+	replica_reopen(r);
+	check(read_requests >= windows && read_requests <= windows + 8);
+	read_requests = 0;
+	close(replica_save(r));
+	check(read_requests >= windows && read_requests <= windows + 8);
 }
 
 static void u6_a_restored_store_takes_no_earlier_token(void)
@@ -1389,6 +1499,9 @@ int main(void)
 	run(pages_cost_little_more_than_one_list);
 	run(keys_only_and_quiet_watches_read_no_values);
 	run(u1_apply_checks_the_caller);
+	run(u4_the_keys_of_a_lease_do_not_make_it_expensive);
+	run(u4_a_renewal_follows_each_change_of_keys_and_rights);
+	run(a_start_and_a_save_request_each_window_once);
 	run(u6_a_restored_store_takes_no_earlier_token);
 	run(e3_format_1_knows_no_account_in_an_import);
 	run(e16_accounts_are_bounded);

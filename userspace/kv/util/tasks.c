@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: GPL-2.0
+/* See tasks.h. */
+#include "tasks.h"
+
+static struct class {
+	TAILQ_HEAD(, task_queue) queues;
+	uint64_t used;	/* us of virtual time */
+} all[CLASSES];
+
+static unsigned int due;	/* the classes that have tasks */
+static uint64_t virtual_time;	/* &class.used at the start of the last slice */
+static uint64_t (*now)(void);
+static uint64_t turn_end;
+static uint64_t waiting_since;	/* the end of the last turn, 0 = it has left no work */
+
+static void add_queue(struct task_queue *queue, enum task_class class)
+{
+	struct class *c = &all[class];
+
+	if (!tasks_are_due(BIT(class))) {
+		TAILQ_INIT(&c->queues);
+		/* An idle class saves up no time. */
+		c->used = MAX(c->used, virtual_time);
+		due |= BIT(class);
+	}
+	queue->class = class;
+	TAILQ_INIT(&queue->tasks);
+	TAILQ_INSERT_TAIL(&c->queues, queue, link);
+}
+
+void task_add(struct task *task, struct task_owner *owner, enum task_class class)
+{
+	if (task->queue)
+		return;
+	task->queue = &owner->queues[class];
+	if (TAILQ_EMPTY(&task->queue->tasks))
+		add_queue(task->queue, class);
+	TAILQ_INSERT_TAIL(&task->queue->tasks, task, link);
+}
+
+void task_cancel(struct task *task)
+{
+	struct task_queue *queue = task->queue;
+
+	if (!queue)
+		return;
+	task->queue = NULL;
+	TAILQ_REMOVE(&queue->tasks, task, link);
+	if (TAILQ_EMPTY(&queue->tasks))
+		TAILQ_REMOVE(&all[queue->class].queues, queue, link);
+	if (TAILQ_EMPTY(&all[queue->class].queues))
+		due &= ~BIT(queue->class);
+}
+
+bool tasks_are_due(unsigned int classes)
+{
+	return due & classes;
+}
+
+bool turn_is_over(void)
+{
+	return now() >= turn_end;
+}
+
+static struct class *least_served(unsigned int classes)
+{
+	struct class *least = NULL;
+	unsigned int i;
+
+	for (i = 0; i < CLASSES; i++)
+		if (tasks_are_due(classes & BIT(i)) && (!least || all[i].used < least->used))
+			least = &all[i];
+	return least;
+}
+
+static void run_slice(struct class *c)
+{
+	struct task_queue *queue = TAILQ_FIRST(&c->queues);
+	struct task *task;
+
+	TAILQ_REMOVE(&c->queues, queue, link);
+	TAILQ_INSERT_TAIL(&c->queues, queue, link);
+	do {
+		task = TAILQ_FIRST(&queue->tasks);
+		task_cancel(task);
+		task->step(task);
+	} while (!TAILQ_EMPTY(&queue->tasks) && !turn_is_over());
+}
+
+/* Under overload, the rest of a turn is long, and would leave the tasks almost nothing. */
+static uint64_t turn_time(uint64_t began)
+{
+	const uint64_t waited = waiting_since ? began - waiting_since : 0;
+
+	return MIN(MAX(waited / TURN_SHARE, TURN_TIME), TURN_TIME_MAX);
+}
+
+void tasks_run(unsigned int classes, uint64_t (*clock)(void))
+{
+	uint64_t began = clock(), ended;
+	struct class *c;
+
+	now = clock;
+	turn_end = began + (classes == ALL_CLASSES ? turn_time(began) : TURN_TIME);
+	for (; began < turn_end && (c = least_served(classes)); began = ended) {
+		/* A turn without some classes is extra time, and counts for none. */
+		if (classes == ALL_CLASSES)
+			virtual_time = c->used;
+		run_slice(c);
+		ended = clock();
+		if (classes == ALL_CLASSES)
+			c->used += MIN(MAX(ended - began, 1), CHARGE_MAX);
+	}
+	if (classes == ALL_CLASSES)
+		waiting_since = due ? began : 0;
+}

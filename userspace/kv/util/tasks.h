@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The scheduler of background work (E18). Each turn of the loop gives that work TURN_TIME, or a
+ * share of the time for which it has waited. The classes share this time equally, as in start-time
+ * fair queueing. Within a class, the owners get a time slice each, round-robin, in which their tasks
+ * get a step each.
+ */
+#ifndef KV_TASKS_H
+#define KV_TASKS_H
+
+#include "base.h"
+
+#define TURN_TIME	150	/* us */
+#define TURN_TIME_MAX	2000
+#define TURN_SHARE	4
+#define CHARGE_MAX	2000	/* us; a class is not punished for an atomic step or a preemption */
+
+enum task_class {
+	CLASS_NEW,	/* the first steps of any answer, so that a short one overtakes long ones */
+	CLASS_NEW_EVENTS,
+	CLASS_EVENTS,
+	CLASS_ANSWERS,
+	CLASS_HANDSHAKES,
+	CLASS_COMPACTION,
+	CLASSES
+};
+
+#define BIT(class)	(1U << (class))
+#define ALL_CLASSES	(BIT(CLASSES) - 1)
+
+/* All zero is an owner without tasks. It must outlast tasks_run(). */
+struct task_owner {
+	struct task_queue {
+		TAILQ_ENTRY(task_queue) link;
+		enum task_class class;
+
+		TAILQ_HEAD(, task) tasks;
+	} queues[CLASSES];
+};
+
+struct task {
+	TAILQ_ENTRY(task) link;
+	struct task_queue *queue;	/* NULL = it has no work */
+	/* Makes some progress, and calls task_add() if there is more to do. */
+	void (*step)(struct task *task);
+};
+
+/* Does nothing if the task is queued. */
+void task_add(struct task *task, struct task_owner *owner, enum task_class class);
+void task_cancel(struct task *task);
+/* @classes has the BIT() of each class. */
+bool tasks_are_due(unsigned int classes);
+/* Runs steps for one turn, and at least one. */
+void tasks_run(unsigned int classes, uint64_t (*clock)(void));
+/* For a step, which should then end. */
+bool turn_is_over(void);
+
+#endif /* KV_TASKS_H */
