@@ -120,7 +120,7 @@ html:
 	@$(call ktap,scripts/html)
 
 #: make check-all run the tests, and print the totals; it leaves out soak, coverage, repeat, demo,
-#:                new inputs of fuzz, the kv test scale, and all of bench but SHORT=1 and MAIN=1;
+#:                new inputs of fuzz, kv T="mixes scale", and all of bench but SHORT=1 and MAIN=1;
 #:                PARTS="style unit" selects some; it skips what has passed with the same inputs,
 #:                unless RECORD=no
 .PHONY: check-all
@@ -351,8 +351,8 @@ ci:
 #:                OUTSTANDING="1 8 64 256" and COUNT=N set the sizes, MTU=9000 the links and
 #:                CPU=avx2 the CPU; SHORT=1 takes half a minute; MAIN=1 has the main latencies
 #:                and costs; PROFILE=N prints the N functions that run the most instructions;
-#:                SCENES=REGEX selects scenes of the rows clients-*; FIGURES=1 measures the rows of
-#:                the README and the manual, and writes their tables
+#:                SCENES=REGEX selects scenes of the rows clients-* and mixed*; FIGURES=1 measures
+#:                the rows of the README and the manual, and writes their tables
 .PHONY: bench
 bench:
 	@$(call ktap,NODES="$(NODES)" BYTES="$(BYTES)" OUTSTANDING="$(OUTSTANDING)" COUNT="$(COUNT)" \

@@ -5,6 +5,8 @@
 # *-etcd, etcd runs on the same disks, and the row is the median of three runs. NAME_run prints the
 # row NAME.
 
+kv_options=()
+
 # The server has the nice value of its unit, unless another command, $kv_prefix, starts it. With
 # $kv_user, it has no privileges.
 kv_at() {
@@ -15,7 +17,7 @@ kv_at() {
 			install -d -o "$kv_user" "/tmp/disk.$1/kv" || return
 		priority+=" setpriv --reuid $kv_user --regid $kv_user --clear-groups"
 	fi
-	joined_host "$1" at "$1" paxos-kv --data "/tmp/disk.$1/kv" g1
+	joined_host "$1" at "$1" paxos-kv --data "/tmp/disk.$1/kv" "${kv_options[@]}" g1
 }
 
 # The history is short, so that each Put also pays for the compaction of an earlier one.

@@ -153,6 +153,14 @@ limits=(
 	'clients-far			.scenes.put_beside_1m.median <= 20000'
 	'clients-far			.scenes.put_1m.median <= 70000'
 
+	# Short calls pass lists, watches and snapshots.
+	'mixed				.scenes.put_tls.median <= 3000'
+	'mixed				.scenes.event.median <= 7000'
+	'mixed				.scenes.range_snapshot.median <= 1000'
+	'mixed				.scenes.range_list.median <= 600'
+	'mixed				.scenes.range_cold.median <= 1200'
+	'mixed				.scenes.range_capped.median <= 1500'
+
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
 
@@ -201,7 +209,7 @@ check_limits() {
 				skip "$name: cost" 'not the default COUNT, MTU and KERNEL'
 				continue
 			fi
-			[[ $got != null || $row != clients-* || -z ${SCENES:-} ]] || continue
+			[[ $got != null || $row != @(clients-*|mixed) || -z ${SCENES:-} ]] || continue
 			[[ $got == [0-9]* ]] && awk "BEGIN { exit !($got $relation $bound) }"
 			status=$?
 			[ $status = 0 ] || missed=1

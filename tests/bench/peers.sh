@@ -106,6 +106,8 @@ tcp-no-offload_end() {
 # etcd: the members keep their files in memory, and the program "load" runs at the leader's node.
 # The election timeout is long, because all members share one CPU.
 
+etcd_options=()
+
 etcd_begin() {
 	local n=$1 cluster='' priority=${priority:-${unit_priority:?}} i
 
@@ -121,7 +123,7 @@ etcd_begin() {
 			--initial-advertise-peer-urls "http://10.0.0.$i:2380" \
 			--initial-cluster "${cluster#,}" --initial-cluster-state new \
 			--heartbeat-interval "${etcd_heartbeat:-200}" \
-			--election-timeout "${etcd_timeout:-5000}"
+			--election-timeout "${etcd_timeout:-5000}" "${etcd_options[@]}"
 	done
 }
 
@@ -132,9 +134,9 @@ etcd_leader() {
 		# The inner shell expands this.
 		# shellcheck disable=SC2016
 		if ip netns exec "n$i" bash -c '
-			exec 5<>/dev/tcp/127.0.0.1/2379 || exit
+			exec 5<>/dev/tcp/127.0.0.1/$0 || exit
 			printf "GET /metrics HTTP/1.0\r\n\r\n" >&5
-			grep -q "^etcd_server_is_leader 1" <&5' 2>/dev/null
+			grep -q "^etcd_server_is_leader 1" <&5' "${etcd_http_port:-2379}" 2>/dev/null
 		then
 			echo $i
 			return

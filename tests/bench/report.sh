@@ -13,6 +13,9 @@ title='
 	elif .idle_instructions_per_second then
 		"\(.groups) idle groups of \(.nodes) nodes, \(.leaders) of them led: " +
 		"\(.idle_instructions_per_second) instructions a second"
+	elif .keys then
+		"\(.system), \(.keys) keys, median / 99 % / worst in us: " + (.scenes | to_entries |
+		map("\(.key) \(.value | "\(.median) / \(.p99) / \(.worst)")") | join(", "))
 	elif .scenes then
 		"\(.system), median / 99 % / 99.9 % / worst in us: " + (.scenes | to_entries |
 		map("\(.key) \(.value | "\(.median) / \(.p99) / \(.p999) / \(.worst)")") |
