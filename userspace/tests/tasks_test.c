@@ -15,12 +15,19 @@ struct worker {
 
 static struct task_owner owners[WORKERS];
 static struct worker workers[WORKERS];
-static uint64_t now = 1;
+static uint64_t now = 1, preempted;
 
 static uint64_t virtual_clock(void)
 {
 	return now;
 }
+
+static uint64_t virtual_cpu(void)
+{
+	return now - preempted;
+}
+
+static const struct task_clocks clocks = { virtual_clock, virtual_cpu };
 
 static void work(struct task *task)
 {
@@ -39,7 +46,7 @@ static void begin(void)
 
 	for (i = 0; i < WORKERS; i++)
 		task_cancel(&workers[i].task);
-	tasks_run(ALL_CLASSES, virtual_clock);
+	tasks_run(ALL_CLASSES, &clocks);
 }
 
 static struct worker *add(size_t index, size_t owner, enum task_class class, uint64_t step_time,
@@ -57,7 +64,7 @@ static uint64_t turn(void)
 {
 	const uint64_t began = now;
 
-	tasks_run(ALL_CLASSES, virtual_clock);
+	tasks_run(ALL_CLASSES, &clocks);
 	return now - began;
 }
 
@@ -182,7 +189,7 @@ static void turn_for_one_class_is_not_charged(void)
 	add(0, 0, CLASS_ANSWERS, 50, FOREVER);
 	add(1, 1, CLASS_EVENTS, 50, FOREVER);
 	for (i = 0; i < 1000; i++)
-		tasks_run(BIT(CLASS_EVENTS), virtual_clock);
+		tasks_run(BIT(CLASS_EVENTS), &clocks);
 	check(!workers[0].used);
 	workers[1].used = 0;
 	run_for(SECOND / 20);
@@ -198,6 +205,9 @@ static void busy_loop_leaves_the_tasks_a_share(void)
 	check(turn() == 5000 / TURN_SHARE);
 	now += SECOND;
 	check(turn() == TURN_TIME_MAX);
+	now += SECOND;
+	preempted += SECOND;
+	check(turn() == TURN_TIME);
 	begin();
 	now += SECOND;
 	add(0, 0, CLASS_ANSWERS, 10, FOREVER);

@@ -10,6 +10,7 @@
 #define NEW_VISITS	768		/* suffice for an answer of 64 KiB */
 #define OWED_MAX	16384
 
+static const struct task_clocks clocks = { clock_now, clock_cpu };
 static struct answer part = { .is_late = turn_is_over };
 static size_t owed;	/* visits that this turn must spend on events */
 
@@ -123,15 +124,15 @@ void jobs_run(void)
 	if (tasks_are_due(ALL_CLASSES)) {
 		/* The short answers of this turn do not wait for the background work. */
 		conns_flush();
-		tasks_run(ALL_CLASSES, clock_now);
+		tasks_run(ALL_CLASSES, &clocks);
 	}
 	while (owed) {
 		/* One turn may have made more events than a stream has room for. */
 		conns_flush();
 		if (tasks_are_due(BIT(CLASS_NEW_EVENTS)))
-			tasks_run(BIT(CLASS_NEW_EVENTS), clock_now);
+			tasks_run(BIT(CLASS_NEW_EVENTS), &clocks);
 		else if (tasks_are_due(BIT(CLASS_EVENTS)))
-			tasks_run(BIT(CLASS_EVENTS), clock_now);
+			tasks_run(BIT(CLASS_EVENTS), &clocks);
 		else
 			owed = 0;
 	}

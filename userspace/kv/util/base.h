@@ -44,6 +44,8 @@ void *reallocate(void *old, size_t size);
 __printf(1, 2) char *text_of(const char *format, ...);
 
 uint64_t clock_now(void);
+/* The CPU time of this thread. */
+uint64_t clock_cpu(void);
 /* Microseconds since 1970. */
 int64_t clock_real(void);
 uint64_t random_id(void);

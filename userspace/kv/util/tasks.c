@@ -11,7 +11,7 @@ static unsigned int due;	/* the classes that have tasks */
 static uint64_t virtual_time;	/* &class.used at the start of the last slice */
 static uint64_t (*now)(void);
 static uint64_t turn_end;
-static uint64_t waiting_since;	/* the end of the last turn, 0 = it has left no work */
+static uint64_t waiting_since;	/* CPU time after the last turn, 0 = that has left no work */
 
 static void add_queue(struct task_queue *queue, enum task_class class)
 {
@@ -88,29 +88,29 @@ static void run_slice(struct class *c)
 }
 
 /* Under overload, the rest of a turn is long, and would leave the tasks almost nothing. */
-static uint64_t turn_time(uint64_t began)
+static uint64_t turn_time(const struct task_clocks *clocks)
 {
-	const uint64_t waited = waiting_since ? began - waiting_since : 0;
+	const uint64_t waited = waiting_since ? clocks->cpu() - waiting_since : 0;
 
 	return MIN(MAX(waited / TURN_SHARE, TURN_TIME), TURN_TIME_MAX);
 }
 
-void tasks_run(unsigned int classes, uint64_t (*clock)(void))
+void tasks_run(unsigned int classes, const struct task_clocks *clocks)
 {
-	uint64_t began = clock(), ended;
+	uint64_t began = clocks->now(), ended;
 	struct class *c;
 
-	now = clock;
-	turn_end = began + (classes == ALL_CLASSES ? turn_time(began) : TURN_TIME);
+	now = clocks->now;
+	turn_end = began + (classes == ALL_CLASSES ? turn_time(clocks) : TURN_TIME);
 	for (; began < turn_end && (c = least_served(classes)); began = ended) {
 		/* A turn without some classes is extra time, and counts for none. */
 		if (classes == ALL_CLASSES)
 			virtual_time = c->used;
 		run_slice(c);
-		ended = clock();
+		ended = now();
 		if (classes == ALL_CLASSES)
 			c->used += MIN(MAX(ended - began, 1), CHARGE_MAX);
 	}
 	if (classes == ALL_CLASSES)
-		waiting_since = due ? began : 0;
+		waiting_since = due ? clocks->cpu() : 0;
 }

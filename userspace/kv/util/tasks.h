@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * The scheduler of background work (E18). Each turn of the loop gives that work TURN_TIME, or a
- * share of the time for which it has waited. The classes share this time equally, as in start-time
- * fair queueing. Within a class, the owners get a time slice each, round-robin, in which their tasks
- * get a step each.
+ * share of the CPU time of the other work. The classes share this time equally, as in start-time
+ * fair queueing. Within a class, the owners get a time slice each, round-robin, in which their
+ * tasks get a step each.
  */
 #ifndef KV_TASKS_H
 #define KV_TASKS_H
@@ -45,13 +45,18 @@ struct task {
 	void (*step)(struct task *task);
 };
 
+struct task_clocks {
+	uint64_t (*now)(void);
+	uint64_t (*cpu)(void);	/* the CPU time of this thread */
+};
+
 /* Does nothing if the task is queued. */
 void task_add(struct task *task, struct task_owner *owner, enum task_class class);
 void task_cancel(struct task *task);
 /* @classes has the BIT() of each class. */
 bool tasks_are_due(unsigned int classes);
 /* Runs steps for one turn, and at least one. */
-void tasks_run(unsigned int classes, uint64_t (*clock)(void));
+void tasks_run(unsigned int classes, const struct task_clocks *clocks);
 /* For a step, which should then end. */
 bool turn_is_over(void);
 
