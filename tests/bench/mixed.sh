@@ -134,7 +134,7 @@ mixed_scenes_run() {
 	for name in "${mixed_scenes[@]}"; do
 		[[ $name =~ ^(${SCENES:-.*})$ ]] || continue
 		echo "scene $name" >&2
-		"mixed_$name" || return
+		"mixed_$name" && cp /tmp/scenes "$OUT/scenes" || return
 	done
 }
 

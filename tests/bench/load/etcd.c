@@ -33,6 +33,7 @@
 #define SHORT_MAX	1024	/* a Put with a longer value must be alone in flight */
 #define PUT_MAX		1200	/* room for a short Put, frames included */
 #define FRAME_MAX	16384
+#define STREAMS		1021	/* a prime above the number of streams in flight */
 
 enum frame_type {
 	FRAME_DATA = 0,
@@ -64,7 +65,8 @@ static uint8_t out[TARGET_MANY * PUT_MAX];
 static uint8_t in[1 << 16];
 static size_t n_in;
 static size_t parsed;
-static uint64_t answered;	/* stream of the last DATA frame received */
+/* The streams that have had a DATA frame. Under load, etcd interleaves the frames of its answers. */
+static uint32_t answered[STREAMS];
 
 static uint8_t *frame(uint8_t *to, uint32_t length, uint8_t type, uint8_t flags, uint32_t stream)
 {
@@ -301,14 +303,14 @@ static bool handle(const uint8_t *head, uint32_t length, uint32_t *stream)
 	*stream = be32(head + 5) & 0x7fffffff;
 	switch (head[3]) {
 	case FRAME_DATA:
-		answered = *stream;
+		answered[*stream % STREAMS] = *stream;
 		return false;
 	case FRAME_HEADERS:
 		if (!(head[4] & FLAG_END_STREAM))
 			return false;
-		if (answered != *stream && !etcd_may_refuse)
+		if (answered[*stream % STREAMS] != *stream && !etcd_may_refuse)
 			die("etcd refused a Put");
-		return answered == *stream;
+		return answered[*stream % STREAMS] == *stream;
 	case FRAME_SETTINGS:
 		read_settings(body, length);
 		if (!(head[4] & FLAG_ACK))
