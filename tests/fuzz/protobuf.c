@@ -65,11 +65,12 @@ static void compare_messages(const ProtobufCMessage *a, const ProtobufCMessage *
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+	const struct bytes input = { data, size };
 	size_t i;
 
 	for (i = 0; i < ARRAY_SIZE(types); i++) {
 		struct arena arena = { NULL };
-		const void *ours = wire_unpack_plain(&arena, types[i], (struct bytes){ data, size });
+		const void *ours = wire_unpack_plain(&arena, types[i], input);
 		ProtobufCMessage *theirs;
 
 		if (ours) {

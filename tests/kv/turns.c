@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * For LD_PRELOAD. Measures the turns of the main thread's loop, and can slow its work down. It shares
- * the file $TURNS with meter.py.
+ * For LD_PRELOAD. Measures the turns of the main thread's loop, and can slow its work down. It
+ * shares the file $TURNS with meter.py.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #define HANDSHAKE_NS	2500000
-#define STORE_MAP_MIN	(1ULL << 30)
+#define STORE_MAP_MIN	(1024 * 1024 * 1024)
 
 struct turn {
 	int64_t cpu;		/* ns */

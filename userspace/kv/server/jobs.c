@@ -5,7 +5,7 @@
 #include "server.h"
 
 #define STEP_BYTES	(16 * KIB)
-#define TLS_STEP_BYTES	(8 * KIB)	/* they are encrypted at once, without a look at the clock */
+#define TLS_STEP_BYTES	(8 * KIB)	/* their encryption does not look at the clock */
 #define STEP_COST	16		/* visits for a step as such */
 #define NEW_VISITS	768		/* suffice for an answer of 64 KiB */
 #define OWED_MAX	16384
@@ -76,7 +76,7 @@ static long page_faults(void)
 	return usage.ru_majflt;
 }
 
-/* Requests for pages that are in the cache would slow a list down, so the first fault is awaited. */
+/* Requests for cached pages would slow a list down, so they begin after the first fault. */
 static bool call_step(struct job *job, size_t room)
 {
 	const bool watches_faults = job->is_bulk && !job->reads_ahead;

@@ -4,7 +4,7 @@
 
 #define NOTICE_TIME	(SECOND / 2)	/* for a client to learn that the server stops */
 #define DRAIN_TIME	(2 * SECOND)
-#define SWEEP_STEP	256		/* changes and records that a step of a compaction handles */
+#define SWEEP_STEP	256		/* changes and records in a step of a compaction */
 #define SWEEP_OWED_MAX	2000
 
 static uint64_t next_tick;

@@ -51,9 +51,8 @@ int mdb_env_open(MDB_env *env, const char *path, unsigned int flags, mdb_mode_t 
 static unsigned int account_lookups, read_requests;
 
 /* The linker redirects these two. */
-struct account *__real_account_find(const struct tree *accounts, const char *name);
-struct account *__wrap_account_find(const struct tree *accounts, const char *name);
-int __wrap_madvise(void *at, size_t length, int advice);
+__typeof__(account_find) __real_account_find, __wrap_account_find;
+__typeof__(madvise) __wrap_madvise;
 
 struct account *__wrap_account_find(const struct tree *accounts, const char *name)
 {
@@ -63,7 +62,8 @@ struct account *__wrap_account_find(const struct tree *accounts, const char *nam
 
 int __wrap_madvise(void *at, size_t length, int advice)
 {
-	__atomic_add_fetch(&read_requests, at && length && advice == MADV_WILLNEED, __ATOMIC_RELAXED);
+	if (at && length && advice == MADV_WILLNEED)
+		__atomic_add_fetch(&read_requests, 1, __ATOMIC_RELAXED);
 	return 0;
 }
 
