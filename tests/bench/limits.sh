@@ -154,12 +154,14 @@ limits=(
 	'clients-far			.scenes.put_1m.median <= 70000'
 
 	# Short calls pass lists, watches and snapshots.
-	'mixed				.scenes.put_tls.median <= 3000'
-	'mixed				.scenes.event.median <= 7000'
-	'mixed				.scenes.range_snapshot.median <= 1000'
-	'mixed				.scenes.range_list.median <= 600'
-	'mixed				.scenes.range_cold.median <= 1200'
-	'mixed				.scenes.range_capped.median <= 1500'
+	'mixed				.scenes.put_tls.median <= 3250'
+	'mixed				.scenes.event.median <= 4500'
+	'mixed				.scenes.range_snapshot.median <= 600'
+	'mixed				.scenes.range_list.median <= 450'
+	'mixed				.scenes.range_cold.median <= 720'
+	'mixed				.scenes.range_capped.median <= 700'
+	'mixed				.scenes.list_warm.median <= 160000'
+	'mixed				.scenes.list_cold.median <= 235000'
 
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
@@ -205,8 +207,8 @@ check_limits() {
 			continue
 		fi
 		while read -r name got; do
-			if [[ $figure == cost && $row != */* && -n ${unusual:-} ]]; then
-				skip "$name: cost" 'not the default COUNT, MTU and KERNEL'
+			if [[ ($figure == cost || $row == mixed) && $row != */* && -n ${unusual:-} ]]; then
+				skip "$name: $figure" 'not the default COUNT, MTU and KERNEL'
 				continue
 			fi
 			[[ $got != null || $row != @(clients-*|mixed) || -z ${SCENES:-} ]] || continue

@@ -65,7 +65,7 @@ static uint8_t out[TARGET_MANY * PUT_MAX];
 static uint8_t in[1 << 16];
 static size_t n_in;
 static size_t parsed;
-/* The streams that have had a DATA frame. Under load, etcd interleaves the frames of its answers. */
+/* The streams that have had a DATA frame. Under load, etcd interleaves its answers. */
 static uint32_t answered[STREAMS];
 
 static uint8_t *frame(uint8_t *to, uint32_t length, uint8_t type, uint8_t flags, uint32_t stream)
