@@ -73,9 +73,10 @@ def atomic_steps():
             server.tool("--set", "history=0")
             fill(server, count, 100, lease=server.call("LeaseGrant", TTL=3600, ID=7)["ID"])
             ask = functools.partial(measure, server)
+            newest = PREFIX | {"sort_target": 3, "sort_order": 2}
             times = {
-                "a sort with a limit": ask("Range", sort_target=3, sort_order=2, limit=500, **PREFIX),
-                "a sort without one": ask("Range", sort_target=3, sort_order=2, **PREFIX),
+                "a sort with a limit": ask("Range", limit=500, **newest),
+                "a sort without one": ask("Range", **newest),
                 "a Txn that lists": ask("Txn", success=[{"request_range": PREFIX}]),
                 "the keys of a lease": ask("LeaseTimeToLive", ID=7, keys=True),
                 "a revocation": ask("LeaseRevoke", ID=7),
