@@ -37,9 +37,12 @@ void ahead_around(struct ahead *a, struct bytes record)
 	if (!a->requested)
 		a->requested = allocate(WINDOWS / 8);
 	for (window = start / WINDOW; window <= last; window++) {
-		if (isclr(a->requested, window % WINDOWS))
+		uint8_t *bits = &a->requested[window % WINDOWS / 8];
+		const uint8_t bit = (uint8_t)(1U << window % 8);
+
+		if (!(*bits & bit))
 			request(window * WINDOW, WINDOW);
-		setbit(a->requested, window % WINDOWS);
+		*bits |= bit;
 	}
 }
 
