@@ -58,19 +58,19 @@ paxos-core := \
 	kmod/core/request/question.o \
 	kmod/core/request/tally.o \
 	kmod/core/request/transmit.o \
-	kmod/core/state/flow.o \
 	kmod/core/state/log.o \
-	kmod/core/state/loss.o \
 	kmod/core/state/membership.o \
-	kmod/core/state/offload.o \
 	kmod/core/state/outbox.o \
-	kmod/core/state/path.o \
 	kmod/core/state/reap.o \
-	kmod/core/state/retry.o \
-	kmod/core/state/share.o \
 	kmod/core/state/state.o \
 	kmod/core/state/submission.o \
 	kmod/core/step.o \
+	kmod/core/transport/flow.o \
+	kmod/core/transport/loss.o \
+	kmod/core/transport/offload.o \
+	kmod/core/transport/path.o \
+	kmod/core/transport/retry.o \
+	kmod/core/transport/share.o \
 	kmod/core/types/ballot.o \
 	kmod/core/types/digest.o \
 	kmod/core/types/lanes.o \

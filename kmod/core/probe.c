@@ -6,7 +6,7 @@
 #include "leader/leader.h"
 #include "leader/stream.h"
 #include "probe.h"
-#include "state/flow.h"
+#include "transport/flow.h"
 
 /* Called at the end of a step, so that the probes follow the step's values. */
 void paxos_probe_send(struct paxos_core *core, struct paxos_outbox *ob)

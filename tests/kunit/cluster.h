@@ -18,9 +18,9 @@
 #include "core/replica/learner.h"
 #include "core/request/barrier.h"
 #include "core/request/proposal.h"
-#include "core/state/flow.h"
 #include "core/state/submission.h"
 #include "core/step.h"
+#include "core/transport/flow.h"
 #include "core/types/ballot.h"
 #include "core/wire/cipher.h"
 

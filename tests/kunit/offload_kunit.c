@@ -3,8 +3,8 @@
 
 #include "cluster.h"
 
-#include "core/state/offload.h"
-#include "core/state/path.h"
+#include "core/transport/offload.h"
+#include "core/transport/path.h"
 
 #define MEMBER		paxos_node_bit(2)
 #define FIRST		0x1

@@ -3,7 +3,7 @@
 
 #include "cluster.h"
 
-#include "core/state/path.h"
+#include "core/transport/path.h"
 
 #define ETHERNET	1472
 #define VOTERS		(paxos_node_bit(2) | paxos_node_bit(3))

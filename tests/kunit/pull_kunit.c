@@ -3,7 +3,7 @@
 
 #include "cluster.h"
 #include "core/replica/catchup.h"
-#include "core/state/flow.h"
+#include "core/transport/flow.h"
 #include "core/types/ballot.h"
 
 #define ALL	(PAXOS_FEATURE_LONG | PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR)

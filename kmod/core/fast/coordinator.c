@@ -12,7 +12,7 @@
 #include "leader/stall.h"
 #include "member/change.h"
 #include "replica/fragment.h"
-#include "state/flow.h"
+#include "transport/flow.h"
 #include "types/ballot.h"
 
 /*

@@ -12,8 +12,8 @@
 #include "replica/fragment.h"
 #include "replica/learner.h"
 #include "replica/plausible.h"
-#include "state/flow.h"
 #include "state/submission.h"
+#include "transport/flow.h"
 #include "types/ballot.h"
 
 static_assert(sizeof(struct paxos_fast_tally) <= 256, "a tally fits into a small chunk");

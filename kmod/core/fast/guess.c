@@ -10,8 +10,8 @@
 #include "coordinator.h"
 #include "fast.h"
 #include "guess.h"
-#include "state/flow.h"
 #include "state/submission.h"
+#include "transport/flow.h"
 #include "types/ballot.h"
 
 /*
@@ -83,7 +83,7 @@ static void assign_guess(struct paxos_core *core, struct paxos_submission *s)
 	s->number = next_instance(core);
 	paxos_fast_use(core, s->number);
 	if (s == all->oldest)
-		paxos_submission_retry_soon(core);
+		paxos_retry_submissions(core);
 }
 
 /*

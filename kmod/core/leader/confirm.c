@@ -9,8 +9,8 @@
 #include "confirm.h"
 #include "leader.h"
 #include "quiesce.h"
-#include "state/retry.h"
 #include "survey.h"
+#include "transport/retry.h"
 
 /* A question looks at no more instances than this. A higher point is always safe. */
 #define POINT_SCAN	1024

@@ -8,8 +8,8 @@
 #include "replica/learner.h"
 #include "replica/plausible.h"
 #include "stall.h"
-#include "state/flow.h"
 #include "survey.h"
+#include "transport/flow.h"
 #include "types/ballot.h"
 
 static void answer_heartbeat(struct paxos_core *core, u8 from, const struct paxos_msg *msg,

@@ -5,7 +5,7 @@
  * delivers in order. Notices are not repeated: the announcements repair a loss. P18b
  */
 #include "notice.h"
-#include "state/flow.h"
+#include "transport/flow.h"
 
 /*
  * Get those of @voters for which a notice is worth a datagram. From a busy leader, a near voter

@@ -3,7 +3,7 @@
 #ifndef _PAXOS_CORE_STREAM_H
 #define _PAXOS_CORE_STREAM_H
 
-#include "state/retry.h"
+#include "transport/retry.h"
 
 /* Does paxos_stream_push() have work? */
 static inline bool paxos_stream_has_work(const struct paxos_core *core)

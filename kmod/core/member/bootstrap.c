@@ -5,7 +5,7 @@
 #include "change.h"
 #include "hold.h"
 #include "replica/learner.h"
-#include "state/flow.h"
+#include "transport/flow.h"
 
 void paxos_bootstrap_set_state(struct paxos_core *core, u8 state, struct paxos_outbox *ob)
 {

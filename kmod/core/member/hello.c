@@ -15,7 +15,7 @@
 #include "replica/learner.h"
 #include "replica/plausible.h"
 #include "replica/rekey.h"
-#include "state/flow.h"
+#include "transport/flow.h"
 
 /**
  * paxos_bootstrap_ask_members - ask every member which leader it follows

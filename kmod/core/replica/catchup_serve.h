@@ -3,7 +3,7 @@
 #ifndef _PAXOS_CORE_CATCHUP_SERVE_H
 #define _PAXOS_CORE_CATCHUP_SERVE_H
 
-#include "state/flow.h"
+#include "transport/flow.h"
 
 /* Like paxos_flow_open(), but fragments that wait for a member go first. */
 static inline u64 paxos_transfer_open(struct paxos_core *core, u64 nodes,

@@ -5,9 +5,9 @@
  */
 
 #include "fragment.h"
-#include "state/flow.h"
-#include "state/path.h"
 #include "state/submission.h"
+#include "transport/flow.h"
+#include "transport/path.h"
 #include "types/ballot.h"
 
 /**

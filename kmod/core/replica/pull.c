@@ -7,7 +7,7 @@
 #include "catchup.h"
 #include "fragment.h"
 #include "pull.h"
-#include "state/flow.h"
+#include "transport/flow.h"
 
 /* A LEARN follows this many datagrams at the latest, because the source sends only in a step. */
 #define ANSWER_AFTER	32

@@ -5,8 +5,8 @@
  * Repairs of the member's gaps wait in a queue, and go first. P35, P40
  */
 #include "catchup_serve.h"
-#include "state/path.h"
 #include "supply.h"
+#include "transport/path.h"
 #include "types/ballot.h"
 
 static struct paxos_value *value_at(const struct paxos_supply *s, const struct paxos_slot *slot)

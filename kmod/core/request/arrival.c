@@ -6,7 +6,7 @@
  */
 #include "arrival.h"
 #include "replica/fragment.h"
-#include "state/flow.h"
+#include "transport/flow.h"
 
 /* Values after gaps take this part of the pool, which the members share equally. */
 #define POOL_PART	4U

@@ -12,8 +12,8 @@
 #include "leader/stall.h"
 #include "leader/stream.h"
 #include "replica/fragment.h"
-#include "state/retry.h"
 #include "state/submission.h"
+#include "transport/retry.h"
 
 /* Is this node the leader with this ballot, or can it reach that leader? */
 static bool is_reached(const struct paxos_core *core, u64 ballot)

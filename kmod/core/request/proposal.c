@@ -16,7 +16,7 @@
 #include "replica/learner.h"
 #include "replica/plausible.h"
 #include "replica/pull.h"
-#include "state/flow.h"
+#include "transport/flow.h"
 #include "types/ballot.h"
 
 /* One tick retransmits for at most this many proposals. The others wait for the next tick. */

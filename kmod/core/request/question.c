@@ -13,8 +13,8 @@
  */
 #include "leader/confirm.h"
 #include "question.h"
-#include "state/flow.h"
 #include "state/submission.h"
+#include "transport/flow.h"
 
 /* A retransmission also goes to a relay after this many times paxos_core_retry_ms(). */
 #define RELAY_AFTER	3

@@ -5,9 +5,9 @@
  */
 #include "leader/leader.h"
 #include "replica/catchup_serve.h"
-#include "state/path.h"
 #include "state/submission.h"
 #include "transmit.h"
+#include "transport/path.h"
 
 /* A step sends at most this many submissions to another node. The next step sends more. */
 #define STEP_SUBMISSIONS	48
@@ -82,7 +82,7 @@ static void note_sent(struct paxos_core *core, struct paxos_submission *s)
 	struct paxos_submissions *all = &core->submissions;
 
 	if (s == all->first_unacked && !s->sent && !all->relay)
-		paxos_submission_retry_soon(core);
+		paxos_retry_submissions(core);
 	s->sent_ns = core->now_ns;
 	s->offset = 0;
 	s->sent = true;

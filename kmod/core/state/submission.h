@@ -31,8 +31,7 @@ void paxos_submission_give_up_damaged(struct paxos_core *core, struct paxos_subm
 				      struct paxos_outbox *ob);
 u8 paxos_submission_route(const struct paxos_submissions *all);
 bool paxos_submission_is_kept(const struct paxos_core *core);
-void paxos_submission_retry_soon(struct paxos_core *core);
-void paxos_submission_delivered(struct paxos_core *core, u64 first, u64 upto,
+bool paxos_submission_delivered(struct paxos_core *core, u64 first, u64 upto,
 				struct paxos_outbox *ob);
 enum paxos_reason paxos_submission_relay(struct paxos_core *core, struct paxos_value **value,
 					 u32 n, u32 *taken);

@@ -4,7 +4,7 @@
  * use, and the HELLOs while it is idle.
  */
 #include "loss.h"
-#include "state.h"
+#include "state/state.h"
 
 /* Loss is lasting if so many periods had some, and if it reaches so many datagrams in 1,000. */
 #define LOSSY_PERIODS	4

@@ -3,7 +3,7 @@
 #ifndef _PAXOS_CORE_PATH_H
 #define _PAXOS_CORE_PATH_H
 
-#include "state.h"
+#include "state/state.h"
 
 size_t paxos_path_limit(const struct paxos_core *core, u64 nodes);
 void paxos_path_doubt(struct paxos_core *core, u64 nodes);

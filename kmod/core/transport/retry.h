@@ -3,7 +3,7 @@
 #ifndef _PAXOS_CORE_RETRY_H
 #define _PAXOS_CORE_RETRY_H
 
-#include "state.h"
+#include "state/state.h"
 
 #define PAXOS_RETRY_MAX_US	(1000U * PAXOS_RETRY_MAX_MS)
 
@@ -47,5 +47,6 @@ u32 paxos_answer_us(const struct paxos_core *core, u8 node);
 u32 paxos_quorum_us(const struct paxos_core *core, u32 size);
 u32 paxos_votes_us(const struct paxos_core *core, u32 size);
 void paxos_retry_back_off(struct paxos_core *core, struct paxos_retry *r);
+void paxos_retry_submissions(struct paxos_core *core);
 
 #endif

@@ -6,6 +6,7 @@
  */
 #include "flow.h"
 #include "retry.h"
+#include "state/submission.h"
 
 /* A member may need this long for a datagram, even if it has answered all probes at once. */
 #define MARGIN_US	300U
@@ -114,4 +115,31 @@ void paxos_retry_back_off(struct paxos_core *core, struct paxos_retry *r)
 	/* The heartbeats of a leader measure its paths. */
 	if (!core->grant.ballot)
 		paxos_flow_refresh(core, leader ? paxos_node_bit(leader) : paxos_core_others(core));
+}
+
+/* Get the time in microseconds after which the oldest unacknowledged value is overdue. */
+static u32 submission_timeout(const struct paxos_core *core)
+{
+	const struct paxos_submissions *all = &core->submissions;
+	const u32 late = 1000 * paxos_core_retry_ms(core);
+	const u8 node = paxos_submission_route(all);
+	u32 us;
+
+	if (!node || node == core->config.node)
+		return late;
+	us = paxos_answer_us(core, node);
+	if (paxos_submission_is_kept(core) && core->state == PAXOS_STATE_VOTING &&
+	    !paxos_core_is_fast(core, all->ballot))
+		return us;
+	/* Only the decision acknowledges the value, and that waits for unknown disks. */
+	return max(us, late) + core->peer[node - 1].flow.trip.mean + paxos_flush_us(core);
+}
+
+/* Restart the timer for the retransmission of this node's submissions. */
+void paxos_retry_submissions(struct paxos_core *core)
+{
+	struct paxos_submissions *all = &core->submissions;
+
+	all->probed = 0;
+	paxos_retry_start(core, &all->retry, min(submission_timeout(core), PAXOS_RETRY_MAX_US / 2));
 }

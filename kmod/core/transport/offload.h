@@ -3,7 +3,7 @@
 #ifndef _PAXOS_CORE_OFFLOAD_H
 #define _PAXOS_CORE_OFFLOAD_H
 
-#include "state.h"
+#include "state/state.h"
 
 void paxos_offload_tick(struct paxos_core *core, u64 trained, struct paxos_outbox *ob);
 bool paxos_offload_answered(struct paxos_core *core, u8 from, u64 nonce);

@@ -3,7 +3,7 @@
 #ifndef _PAXOS_CORE_SHARE_H
 #define _PAXOS_CORE_SHARE_H
 
-#include "state.h"
+#include "state/state.h"
 
 #define PAXOS_SHARE_PERIOD_MS	64
 
