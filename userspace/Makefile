@@ -172,6 +172,11 @@ $(build)/paxosctl: $(ctl_objects) $(internal)
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
 
+$(build)/demo/paxosctl: $(filter-out %/obj/nodes.o,$(ctl_objects)) $(build)/obj/tests/no_sandbox.o \
+		$(internal)
+	@mkdir -p $(@D)
+	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
+
 $(build)/obj/tests/%.o: $(here)tests/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(here)paxosctl \
