@@ -65,12 +65,14 @@ paxos-core := \
 	kmod/core/state/state.o \
 	kmod/core/state/submission.o \
 	kmod/core/step.o \
+	kmod/core/transport/congestion.o \
 	kmod/core/transport/flow.o \
+	kmod/core/transport/host_queue.o \
 	kmod/core/transport/loss.o \
 	kmod/core/transport/offload.o \
 	kmod/core/transport/path.o \
 	kmod/core/transport/retry.o \
-	kmod/core/transport/share.o \
+	kmod/core/transport/rtt.o \
 	kmod/core/types/ballot.o \
 	kmod/core/types/digest.o \
 	kmod/core/types/lanes.o \

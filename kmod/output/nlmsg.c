@@ -20,6 +20,7 @@
 #include "group/socket.h"
 #include "group/timer.h"
 #include "nlmsg.h"
+#include "core/transport/loss.h"
 
 /**
  * paxos_nlmsg_new - begin an event
@@ -441,8 +442,8 @@ static int put_member(struct sk_buff *skb, struct paxos_group *group, u8 node,
 	    (peer->journal &&
 	     paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_SAVED, peer->saved)) ||
 	    (version[0] && nla_put_string(skb, PAXOS_A_MEMBER_VERSION, version)) ||
-	    (peer->flow.sampled &&
-	     nla_put_u32(skb, PAXOS_A_MEMBER_ROUND_TRIP, peer->flow.round_trip_us)) ||
+	    (peer->flow.rtt.sampled &&
+	     nla_put_u32(skb, PAXOS_A_MEMBER_ROUND_TRIP, peer->flow.rtt.latest_us)) ||
 	    (peer->silenced && nla_put_flag(skb, PAXOS_A_MEMBER_NO_JOURNAL)) ||
 	    put_path_faults(skb, &group->core, node) ||
 	    (counts && nla_put_flag(skb, PAXOS_A_MEMBER_COUNTS)) ||

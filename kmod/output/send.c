@@ -7,7 +7,7 @@
 #include <net/sock.h>
 
 #include "coalesce.h"
-#include "core/transport/share.h"
+#include "core/transport/host_queue.h"
 #include "group/cipher.h"
 #include "group/group.h"
 #include "group/scratch.h"

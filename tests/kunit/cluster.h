@@ -21,6 +21,8 @@
 #include "core/state/submission.h"
 #include "core/step.h"
 #include "core/transport/flow.h"
+#include "core/transport/loss.h"
+#include "core/transport/retry.h"
 #include "core/types/ballot.h"
 #include "core/wire/cipher.h"
 

@@ -64,7 +64,7 @@ static struct cluster_node *new_fast_sender(struct kunit *test)
 
 	for (i = 0; i < 4; i++)
 		send_round(node, 0);
-	KUNIT_ASSERT_GE(test, flow_to(&node->core, 2)->window, 100 * DATAGRAM);
+	KUNIT_ASSERT_GE(test, flow_to(&node->core, 2)->cc.window, 100 * DATAGRAM);
 	return node;
 }
 
@@ -81,15 +81,15 @@ static void burst_of_losses_shrinks_the_window_once(struct kunit *test)
 {
 	struct cluster_node *node = new_fast_sender(test);
 	const struct paxos_flow *f = flow_to(&node->core, 2);
-	const u32 before = f->window;
+	const u32 before = f->cc.window;
 
 	paxos_flow_lost(&node->core, 2);
-	KUNIT_EXPECT_EQ(test, f->window, before / 2);
+	KUNIT_EXPECT_EQ(test, f->cc.window, before / 2);
 	paxos_flow_lost(&node->core, 2);
-	KUNIT_EXPECT_EQ(test, f->window, before / 2);
+	KUNIT_EXPECT_EQ(test, f->cc.window, before / 2);
 	node->core.now += 5;
 	paxos_flow_lost(&node->core, 2);
-	KUNIT_EXPECT_LT(test, f->window, before / 2);
+	KUNIT_EXPECT_LT(test, f->cc.window, before / 2);
 }
 
 /* Make a sender whose slow start ends with a loss after @rounds, on a path without delay. */
@@ -105,10 +105,10 @@ static struct cluster_node *new_sender_after_loss(struct kunit *test, u32 rounds
 
 static u32 growth_in_round_trip(struct cluster_node *node, u32 rtt)
 {
-	const u32 before = flow_to(&node->core, 2)->window;
+	const u32 before = flow_to(&node->core, 2)->cc.window;
 
 	send_round(node, rtt);
-	return flow_to(&node->core, 2)->window - before;
+	return flow_to(&node->core, 2)->cc.window - before;
 }
 
 static void only_a_small_window_without_a_queue_grows_like_tcp(struct kunit *test)
@@ -119,7 +119,7 @@ static void only_a_small_window_without_a_queue_grows_like_tcp(struct kunit *tes
 
 	KUNIT_EXPECT_EQ(test, growth_in_round_trip(small, 0), DATAGRAM / 2);
 	KUNIT_EXPECT_EQ(test, growth_in_round_trip(large, 0), 0);
-	flow_to(&queued->core, 2)->trip.mean = 2000;
+	flow_to(&queued->core, 2)->rtt.smoothed.mean = 2000;
 	KUNIT_EXPECT_EQ(test, growth_in_round_trip(queued, 2), 0);
 }
 
@@ -127,25 +127,25 @@ static void loss_after_growth_shrinks_the_window_again(struct kunit *test)
 {
 	struct cluster_node *node = new_sender_after_loss(test, 1);
 	const struct paxos_flow *f = flow_to(&node->core, 2);
-	u32 before = f->window;
+	u32 before = f->cc.window;
 
 	send_round(node, 0);
 	paxos_flow_lost(&node->core, 2);
-	KUNIT_EXPECT_LT(test, f->window, before);
-	before = f->window;
+	KUNIT_EXPECT_LT(test, f->cc.window, before);
+	before = f->cc.window;
 	paxos_flow_lost(&node->core, 2);
-	KUNIT_EXPECT_EQ(test, f->window, before);
+	KUNIT_EXPECT_EQ(test, f->cc.window, before);
 }
 
 static void lost_probe_shrinks_the_window(struct kunit *test)
 {
 	struct cluster_node *node = new_fast_sender(test);
-	const u32 before = flow_to(&node->core, 2)->window;
+	const u32 before = flow_to(&node->core, 2)->cc.window;
 
 	send_step(node);
 	send_step(node);
 	paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, node->core.nonce);
-	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->window, before);
+	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->cc.window, before);
 }
 
 /* Make a sender with two probes under way on a path of 8 ms. */
@@ -154,7 +154,7 @@ static struct cluster_node *new_far_sender(struct kunit *test)
 	struct cluster_node *node = new_sender(test);
 
 	send_round(node, 8);
-	while (flow_to(&node->core, 2)->n_marks < 2) {
+	while (flow_to(&node->core, 2)->probes.n < 2) {
 		node->core.now++;
 		send_step(node);
 	}
@@ -168,11 +168,11 @@ static void overtaken_probe_is_lost_only_when_it_is_overdue(struct kunit *test)
 	for (age = 9; age <= 10; age++) {
 		struct cluster_node *node = new_far_sender(test);
 		const struct paxos_flow *f = flow_to(&node->core, 2);
-		const u32 before = f->window;
+		const u32 before = f->cc.window;
 
-		node->core.now = f->mark[0].at + age;
+		node->core.now = f->probes.mark[0].at + age;
 		paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, node->core.nonce);
-		KUNIT_EXPECT_EQ(test, f->window < before, age == 10);
+		KUNIT_EXPECT_EQ(test, f->cc.window < before, age == 10);
 	}
 }
 
@@ -183,20 +183,20 @@ static void one_early_probe_does_not_lower_the_base(struct kunit *test)
 	const u64 nonce = node->core.nonce;
 
 	paxos_core_peer(&node->core, 2)->order.window = 1000000;
-	node->core.now = f->mark[1].at;
+	node->core.now = f->probes.mark[1].at;
 	paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, nonce - 1);
-	KUNIT_EXPECT_EQ(test, f->base, 8);
+	KUNIT_EXPECT_EQ(test, f->rtt.min, 8);
 	paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, nonce);
-	KUNIT_EXPECT_LT(test, f->base, 8);
+	KUNIT_EXPECT_LT(test, f->rtt.min, 8);
 }
 
 static void delay_shrinks_the_window(struct kunit *test)
 {
 	struct cluster_node *node = new_fast_sender(test);
-	const u32 before = flow_to(&node->core, 2)->window;
+	const u32 before = flow_to(&node->core, 2)->cc.window;
 
 	send_round(node, 20);
-	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->window, before);
+	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->cc.window, before);
 }
 
 static void longer_route_becomes_the_base(struct kunit *test)
@@ -207,11 +207,11 @@ static void longer_route_becomes_the_base(struct kunit *test)
 
 	for (i = 0; i < 25; i++)
 		send_round(node, 20);
-	KUNIT_EXPECT_EQ(test, f->base, 0);
+	KUNIT_EXPECT_EQ(test, f->rtt.min, 0);
 	for (i = 0; i < 50; i++)
 		send_round(node, 20);
-	KUNIT_EXPECT_EQ(test, f->base, 20);
-	KUNIT_EXPECT_GT(test, paxos_flow_timeout(&node->core, f), PAXOS_RETRY_MS);
+	KUNIT_EXPECT_EQ(test, f->rtt.min, 20);
+	KUNIT_EXPECT_GT(test, paxos_rto_ms(&node->core, &f->rtt), PAXOS_RETRY_MS);
 }
 
 /* Repeated probes and a timeout come before the first answer. */
@@ -229,10 +229,10 @@ static void route_that_grew_in_a_pause_becomes_the_base_at_once(struct kunit *te
 	send_step(node);
 	for (i = 0; i < 40; i++, core->now++)
 		send_step(node);
-	KUNIT_ASSERT_GT(test, f->reprobes, 0);
+	KUNIT_ASSERT_GT(test, f->probes.pto_count, 0);
 	KUNIT_ASSERT_GT(test, f->timeouts, 0);
 	paxos_flow_answered(core, 2, PAXOS_WIRE_HELLO, nonce + 1);
-	KUNIT_EXPECT_EQ(test, f->base, 40);
+	KUNIT_EXPECT_EQ(test, f->rtt.min, 40);
 }
 
 static void slow_start_resumes_once_on_a_path_that_reorders(struct kunit *test)
@@ -245,14 +245,14 @@ static void slow_start_resumes_once_on_a_path_that_reorders(struct kunit *test)
 	paxos_flow_lost(&node->core, 2);
 	for (i = 0; i < 8; i++)
 		send_round(node, 2);
-	KUNIT_EXPECT_LT(test, f->threshold, PAXOS_FLOW_MAX);
+	KUNIT_EXPECT_LT(test, f->cc.ssthresh, PAXOS_FLOW_MAX);
 	paxos_core_peer(&node->core, 2)->order.window = 500000;
 	send_round(node, 2);
-	KUNIT_EXPECT_EQ(test, f->threshold, PAXOS_FLOW_MAX);
+	KUNIT_EXPECT_EQ(test, f->cc.ssthresh, PAXOS_FLOW_MAX);
 	paxos_flow_lost(&node->core, 2);
 	for (i = 0; i < 8; i++)
 		send_round(node, 2);
-	KUNIT_EXPECT_LT(test, f->threshold, PAXOS_FLOW_MAX);
+	KUNIT_EXPECT_LT(test, f->cc.ssthresh, PAXOS_FLOW_MAX);
 }
 
 static void late_first_answer_is_measured_again(struct kunit *test)
@@ -261,15 +261,15 @@ static void late_first_answer_is_measured_again(struct kunit *test)
 	struct paxos_core *core = cluster_core(c, 2);
 	struct paxos_flow *f = flow_to(core, 1);
 
-	f->sampled = false;
-	f->n_marks = 0;
+	f->rtt.sampled = false;
+	f->probes.n = 0;
 	paxos_flow_asked(core, paxos_node_bit(1));
 	core->now += 700;
 	core->now_ns = 1000000 * core->now;
 	paxos_flow_answered(core, 1, PAXOS_WIRE_HELLO, core->nonce);
-	KUNIT_EXPECT_GT(test, paxos_flow_timeout(core, f), 2000);
+	KUNIT_EXPECT_GT(test, paxos_rto_ms(core, &f->rtt), 2000);
 	cluster_pass(c, 4000);
-	KUNIT_EXPECT_EQ(test, paxos_flow_timeout(core, f), PAXOS_RETRY_MS);
+	KUNIT_EXPECT_EQ(test, paxos_rto_ms(core, &f->rtt), PAXOS_RETRY_MS);
 }
 
 static void long_path_spreads_the_window(struct kunit *test)
@@ -278,7 +278,7 @@ static void long_path_spreads_the_window(struct kunit *test)
 	struct paxos_flow *f = flow_to(&node->core, 2);
 
 	send_round(node, 40);
-	f->window = 400 * DATAGRAM;
+	f->cc.window = 400 * DATAGRAM;
 	KUNIT_EXPECT_EQ(test, send_step(node), 20);
 	KUNIT_EXPECT_EQ(test, send_step(node), 0);
 	node->core.now++;
@@ -318,7 +318,7 @@ static void lone_long_values_soon_leave_at_once(struct kunit *test)
 	for (i = 0; i < 100; i++)
 		waited += send_lone_value(node);
 	KUNIT_EXPECT_EQ(test, waited, 0);
-	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->window, 30 * DATAGRAM);
+	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->cc.window, 30 * DATAGRAM);
 }
 
 /* Get the datagrams that a window of 64 sends at once, @ms after an answer on a path of 40 ms. */
@@ -327,7 +327,7 @@ static u32 burst_after(struct kunit *test, u32 ms)
 	struct cluster_node *node = new_sender(test);
 
 	send_round(node, 40);
-	flow_to(&node->core, 2)->window = 64 * DATAGRAM;
+	flow_to(&node->core, 2)->cc.window = 64 * DATAGRAM;
 	node->core.now += ms;
 	return send_step(node);
 }
@@ -389,13 +389,13 @@ static void standing_host_queue_lowers_the_limit(struct kunit *test)
 	int ms;
 
 	node->queued = queued;
-	f->local = 30;
+	f->host.limit = 30;
 	/* The link sends one datagram each millisecond. */
 	for (ms = 0; ms < 100; ms++, node->core.now++) {
 		queued[1] += send_step(node);
 		queued[1]--;
 		f->acked = f->sent - queued[1] * DATAGRAM;
-		f->marked = f->sent;
+		f->probes.marked = f->sent;
 	}
 	KUNIT_EXPECT_LE(test, queued[1], 3);
 	KUNIT_EXPECT_GE(test, queued[1], 1);
@@ -428,7 +428,7 @@ static u32 share_link(struct kunit *test, u32 rate, u32 ms, u32 others, u32 *mea
 			}
 		}
 		f->acked = f->sent - queued[1] * DATAGRAM;
-		f->marked = f->sent;
+		f->probes.marked = f->sent;
 	}
 	*mean = area / 1024;
 	return 100 * sent * ms / (1024 * rate);
@@ -630,11 +630,11 @@ static void repeated_learn_shrinks_the_window_of_the_source(struct kunit *test)
 
 	submit_at(c, 1, 1, 10);
 	cluster_pass(c, 5);
-	before = f->window;
+	before = f->cc.window;
 	cluster_receive(c->node[0], 3, &msg);
-	KUNIT_EXPECT_EQ(test, f->window, before);
+	KUNIT_EXPECT_EQ(test, f->cc.window, before);
 	cluster_receive(c->node[0], 3, &msg);
-	KUNIT_EXPECT_LT(test, f->window, before);
+	KUNIT_EXPECT_LT(test, f->cc.window, before);
 }
 
 static void fetch_of_some_fragments_shrinks_the_window(struct kunit *test)
@@ -644,15 +644,15 @@ static void fetch_of_some_fragments_shrinks_the_window(struct kunit *test)
 	const struct paxos_flow *f = flow_to(&node->core, 2);
 	struct paxos_entry entry = { .instance = 1 };
 	struct paxos_msg msg = { .type = PAXOS_WIRE_FETCH, .n_entries = 1, .entry = &entry };
-	const u32 before = f->window;
+	const u32 before = f->cc.window;
 
 	node->core.flows.measured = 0;
 	msg.fetch.missing = U32_MAX;
 	paxos_transfer_receive_fetch(&node->core, 2, &msg, value, node->ob);
-	KUNIT_EXPECT_EQ(test, f->window, before);
+	KUNIT_EXPECT_EQ(test, f->cc.window, before);
 	msg.fetch.missing = 1;
 	paxos_transfer_receive_fetch(&node->core, 2, &msg, value, node->ob);
-	KUNIT_EXPECT_LT(test, f->window, before);
+	KUNIT_EXPECT_LT(test, f->cc.window, before);
 }
 
 static void lost_submit_shrinks_the_window(struct kunit *test)
@@ -664,12 +664,12 @@ static void lost_submit_shrinks_the_window(struct kunit *test)
 	c->losing = BIT_ULL(PAXOS_WIRE_SUBMIT);
 	submit_at(c, 2, 1, 10);
 	cluster_settle(c);
-	before = f->window;
+	before = f->cc.window;
 	c->losing = 0;
 	submit_at(c, 2, 1, 20);
 	cluster_pass(c, 2);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 2);
-	KUNIT_EXPECT_LT(test, f->window, before);
+	KUNIT_EXPECT_LT(test, f->cc.window, before);
 }
 
 /* Expect ACCEPTs with these flags from the last step of @node. */

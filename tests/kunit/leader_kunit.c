@@ -849,7 +849,7 @@ static void shorter_election_timeout_shortens_the_first_retry(struct kunit *test
 		set_timing(c, id, 1, 5, 10);
 	/* Without a measured round trip there is no early retry. */
 	for (id = 2; id <= 3; id++)
-		paxos_core_peer(cluster_core(c, 1), id)->flow.sampled = false;
+		paxos_core_peer(cluster_core(c, 1), id)->flow.rtt.sampled = false;
 	cluster_values(c, 1, &value, 1, 10);
 	c->cut[0] = paxos_node_bit(2) | paxos_node_bit(3);
 	submit(c, 1, &value, 1);

@@ -72,7 +72,7 @@ static void append_at_a_follower_takes_one_round_trip(struct kunit *test)
 
 	/* From now on a datagram takes 1 ms, which must not look like a loss. */
 	for (id = 2; id <= 3; id++)
-		paxos_estimate_begin(&paxos_core_peer(cluster_core(c, 1), id)->flow.trip, 2000);
+		paxos_estimate_begin(&cluster_core(c, 1)->peer[id - 1].flow.rtt.smoothed, 2000);
 	append(c, 2, SHORT);
 	cluster_run(c, 2, write_journals);
 	KUNIT_EXPECT_EQ(test, c->node[1]->n_done, 1);

@@ -160,12 +160,12 @@ static void probe_is_as_long_as_the_window_allows(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, ob);
 	paxos_outbox_init(ob);
 	cluster_pass(c, 1000);
-	core->peer[1].flow.window = PAXOS_FLOW_INITIAL;
+	core->peer[1].flow.cc.window = PAXOS_FLOW_INITIAL;
 	paxos_path_probe(core, paxos_node_bit(2), ob);
 	paxos_path_probe(core, paxos_node_bit(2), ob);
 	KUNIT_ASSERT_EQ(test, ob->n_out, 1);
 	KUNIT_EXPECT_EQ(test, ob->out[0].msg.path.length, 1448);
-	core->peer[1].flow.window = PAXOS_FLOW_MAX;
+	core->peer[1].flow.cc.window = PAXOS_FLOW_MAX;
 	paxos_path_probe(core, paxos_node_bit(2), ob);
 	KUNIT_ASSERT_GT(test, ob->n_out, 1);
 	KUNIT_EXPECT_EQ(test, ob->out[1].msg.path.length, PAXOS_WIRE_LONG);

@@ -312,14 +312,14 @@ static void timeout_shrinks_the_window_unless_it_is_the_first(struct kunit *test
 	msg.learn.upto = 1;
 	msg.learn.lost = true;
 	c->node[1]->unlimited = false;
-	f->window = PAXOS_FLOW_INITIAL;
-	f->threshold = PAXOS_FLOW_MAX;
+	f->cc.window = PAXOS_FLOW_INITIAL;
+	f->cc.ssthresh = PAXOS_FLOW_MAX;
 	for (msg.learn.stream = 100; msg.learn.stream < 103; msg.learn.stream++)
 		KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 3, &msg), PAXOS_REASON_OK);
-	KUNIT_EXPECT_EQ(test, f->threshold, PAXOS_FLOW_MAX);
-	f->window = 4 * PAXOS_FLOW_INITIAL;
+	KUNIT_EXPECT_EQ(test, f->cc.ssthresh, PAXOS_FLOW_MAX);
+	f->cc.window = 4 * PAXOS_FLOW_INITIAL;
 	cluster_receive(c->node[1], 3, &msg);
-	KUNIT_EXPECT_EQ(test, f->threshold, 2 * PAXOS_FLOW_INITIAL);
+	KUNIT_EXPECT_EQ(test, f->cc.ssthresh, 2 * PAXOS_FLOW_INITIAL);
 }
 
 static void resign_node_1(struct cluster *c)

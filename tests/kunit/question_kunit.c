@@ -129,7 +129,7 @@ static void reader_without_a_vote_waits_for_the_far_voters(struct kunit *test)
 	struct paxos_core *core = cluster_core(c, 2);
 
 	core->state = PAXOS_STATE_NON_VOTING;
-	paxos_estimate_begin(&core->peer[2].flow.trip, 50000);
+	paxos_estimate_begin(&core->peer[2].flow.rtt.smoothed, 50000);
 	begin_read(c, 2);
 	KUNIT_EXPECT_GT(test, core->questions.retry.us, 50000);
 	settle(c);

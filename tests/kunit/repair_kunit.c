@@ -124,7 +124,7 @@ static void only_lost_submissions_are_repeated(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, watched.count, ARRAY_SIZE(value) + 2);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->repairs, 2);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->repairs, 0);
-	KUNIT_EXPECT_LT(test, cluster_core(c, 2)->peer[0].flow.threshold, PAXOS_FLOW_MAX);
+	KUNIT_EXPECT_LT(test, cluster_core(c, 2)->peer[0].flow.cc.ssthresh, PAXOS_FLOW_MAX);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->intake[1].memory, 0);
 }
 
@@ -160,7 +160,7 @@ static void lost_repair_is_asked_for_again(struct kunit *test)
 
 static void leave_gap_on_a_long_path(struct cluster *c, u32 length)
 {
-	cluster_core(c, 1)->peer[1].flow.base = 10;
+	cluster_core(c, 1)->peer[1].flow.rtt.min = 10;
 	watch(c, 1, PAXOS_WIRE_SUBMIT, 1);
 	submit(c, 2, length);
 	submit(c, 2, SHORT);
@@ -371,7 +371,7 @@ static void long_lost_tail_takes_one_probe(struct kunit *test)
 	struct cluster *c = new_trio(test);
 	int i;
 
-	cluster_core(c, 1)->peer[1].flow.window = PAXOS_FLOW_MAX;
+	cluster_core(c, 1)->peer[1].flow.cc.window = PAXOS_FLOW_MAX;
 	c->node[2]->down = true;
 	watch(c, 2, PAXOS_WIRE_ACCEPT, BIT_ULL(50) - 1);
 	for (i = 0; i < 50; i++)
@@ -447,7 +447,7 @@ static void lost_probes_are_repeated_early_and_shrink_the_window(struct kunit *t
 	submit(c, 2, PAXOS_VALUE_MAX);
 	cluster_pass(c, 4);
 	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 2);
-	KUNIT_EXPECT_LT(test, cluster_core(c, 2)->peer[0].flow.threshold, PAXOS_FLOW_INITIAL);
+	KUNIT_EXPECT_LT(test, cluster_core(c, 2)->peer[0].flow.cc.ssthresh, PAXOS_FLOW_INITIAL);
 }
 
 static void slow_disk_of_a_voter_is_no_loss(struct kunit *test)
@@ -484,7 +484,7 @@ static void timeout_follows_a_path_that_has_grown(struct kunit *test)
 		submit(c, 2, SHORT);
 		cluster_run(c, 20, no_load);
 	}
-	KUNIT_EXPECT_GT(test, paxos_answer_us(cluster_core(c, 2), 1), 1000);
+	KUNIT_EXPECT_GT(test, paxos_pto_us(cluster_core(c, 2), 1), 1000);
 	KUNIT_EXPECT_EQ(test, watched.count, 1);
 }
 

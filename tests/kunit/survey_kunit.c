@@ -132,9 +132,9 @@ static void leader_does_not_resign_to_a_silenced_voter(struct kunit *test)
 
 static void set_trip(struct paxos_peer *peer, u16 ms)
 {
-	peer->flow.sampled = true;
-	peer->flow.last_rtt = ms;
-	peer->flow.trip.mean = 1000U * ms;
+	peer->flow.rtt.sampled = true;
+	peer->flow.rtt.latest = ms;
+	peer->flow.rtt.smoothed.mean = 1000U * ms;
 }
 
 static void successor_is_chosen_by_its_cost_or_else_by_its_distance(struct kunit *test)

@@ -19,12 +19,12 @@ static void advance_flow(struct paxos_flow *f, uint32_t bytes)
 	unsigned int i;
 
 	f->sent += bytes;
-	f->marked += bytes;
+	f->probes.marked += bytes;
 	f->acked += bytes;
-	f->grown += bytes;
+	f->cc.grown += bytes;
 	f->share.sent += bytes;
-	for (i = 0; i < f->n_marks; i++)
-		f->mark[i].sent += bytes;
+	for (i = 0; i < f->probes.n; i++)
+		f->probes.mark[i].sent += bytes;
 }
 
 /* Advance the counts of a node that has just started and added its members. */

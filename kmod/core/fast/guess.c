@@ -12,6 +12,7 @@
 #include "guess.h"
 #include "state/submission.h"
 #include "transport/flow.h"
+#include "transport/retry.h"
 #include "types/ballot.h"
 
 /*

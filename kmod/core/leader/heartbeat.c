@@ -10,6 +10,7 @@
 #include "stall.h"
 #include "survey.h"
 #include "transport/flow.h"
+#include "transport/retry.h"
 #include "types/ballot.h"
 
 static void answer_heartbeat(struct paxos_core *core, u8 from, const struct paxos_msg *msg,

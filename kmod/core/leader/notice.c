@@ -17,7 +17,7 @@ static u64 gaining_voters(const struct paxos_core *core, u64 voters)
 	u64 nodes;
 
 	for (nodes = a->busy ? voters & ~a->waiting : 0; nodes; nodes &= nodes - 1)
-		if (!core->peer[__ffs64(nodes)].flow.base)
+		if (!core->peer[__ffs64(nodes)].flow.rtt.min)
 			voters &= ~(nodes & -nodes);
 	return voters;
 }

@@ -16,6 +16,7 @@
 #include "replica/plausible.h"
 #include "replica/rekey.h"
 #include "transport/flow.h"
+#include "transport/loss.h"
 
 /**
  * paxos_bootstrap_ask_members - ask every member which leader it follows
@@ -262,7 +263,7 @@ static bool needs_answers(struct paxos_core *core)
 	for (members = core->members; members; members &= members - 1) {
 		const struct paxos_peer *peer = &core->peer[__ffs64(members)];
 
-		if (!peer->heard || paxos_flow_is_doubtful(core, &peer->flow))
+		if (!peer->heard || paxos_rtt_is_doubtful(core, &peer->flow.rtt))
 			return true;
 	}
 	return false;

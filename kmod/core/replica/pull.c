@@ -8,6 +8,7 @@
 #include "fragment.h"
 #include "pull.h"
 #include "transport/flow.h"
+#include "transport/retry.h"
 
 /* A LEARN follows this many datagrams at the latest, because the source sends only in a step. */
 #define ANSWER_AFTER	32
@@ -63,7 +64,7 @@ static u64 pull_room(const struct paxos_core *core)
 
 	if (p->cautious)
 		return PAXOS_FETCH_MAX;
-	if (paxos_flow_rtt(&core->peer[p->source - 1].flow) || !slot || !slot->chosen ||
+	if (paxos_rtt_ms(&core->peer[p->source - 1].flow.rtt) || !slot || !slot->chosen ||
 	    slot->chosen->length > PAXOS_INLINE_MAX)
 		return paxos_pull_reach(core);
 	return min_t(u64, core->log.pool->n_free[slot->chosen->class] + 1, paxos_pull_reach(core));
@@ -91,7 +92,7 @@ void paxos_pull_restart_timers(struct paxos_core *core)
 
 	p->retry_at = core->now + core->catchup.retry_ms;
 	/* The source's flow may be waiting for the answer to a probe. */
-	paxos_retry_start(core, &p->early, 2 * paxos_answer_us(core, p->source));
+	paxos_retry_start(core, &p->early, 2 * paxos_pto_us(core, p->source));
 }
 
 static void pull_begin(struct paxos_core *core)
@@ -195,7 +196,7 @@ static void watch_gaps(struct paxos_core *core, struct paxos_outbox *ob)
 	if (p->doubted || p->checked + 1 == p->next)
 		return;
 	p->doubted = p->next - 1;
-	p->doubt_at = core->now + 1 + paxos_flow_rtt(&paxos_core_peer(core, p->source)->flow) / 4;
+	p->doubt_at = core->now + 1 + paxos_rtt_ms(&paxos_core_peer(core, p->source)->flow.rtt) / 4;
 }
 
 /* A source that sends to a node far behind may pause for its rate limit, which is no loss. */

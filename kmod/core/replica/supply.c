@@ -168,7 +168,7 @@ static enum paxos_reason queue_repair(struct paxos_supplies *all, const struct p
  */
 static void notice_loss(struct paxos_core *core, const struct paxos_supply *new)
 {
-	if (!new->wanted && paxos_core_peer(core, new->node)->flow.window <= PAXOS_FLOW_INITIAL)
+	if (!new->wanted && paxos_core_peer(core, new->node)->flow.cc.window <= PAXOS_FLOW_INITIAL)
 		paxos_path_doubt(core, paxos_node_bit(new->node));
 	else
 		paxos_flow_lost(core, new->node);

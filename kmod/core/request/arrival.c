@@ -6,7 +6,7 @@
  */
 #include "arrival.h"
 #include "replica/fragment.h"
-#include "transport/flow.h"
+#include "transport/rtt.h"
 
 /* Values after gaps take this part of the pool, which the members share equally. */
 #define POOL_PART	4U
@@ -29,7 +29,7 @@ bool paxos_arrival_doubts(const struct paxos_core *core, u8 from)
 	const struct paxos_intake *in = &core->intake[from - 1];
 
 	return in->keeps && core->now >= in->lossy_until &&
-	       paxos_flow_is_long(&core->peer[from - 1].flow);
+	       paxos_rtt_is_long(&core->peer[from - 1].flow.rtt);
 }
 
 /* Begin the answer to a SUBMIT. Returns NULL if the outbox is full. */

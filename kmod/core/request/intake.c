@@ -126,7 +126,7 @@ static void watch_gaps(struct paxos_core *core, u8 from, bool progress)
 	}
 	if (progress || !(core->intake_waits & bit))
 		paxos_retry_start(core, &in->retry,
-				  paxos_answer_us(core, from) >> paxos_arrival_doubts(core, from));
+				  paxos_pto_us(core, from) >> paxos_arrival_doubts(core, from));
 	core->intake_waits |= bit;
 }
 
@@ -292,7 +292,7 @@ static void push_member(struct paxos_core *core, u8 from, struct paxos_outbox *o
 	if (in->retry.us == PAXOS_RETRY_MAX_US)
 		return intake_give_up(core, from);
 	if (paxos_arrival_doubts(core, from))
-		paxos_retry_start(core, &in->retry, paxos_answer_us(core, from));
+		paxos_retry_start(core, &in->retry, paxos_pto_us(core, from));
 	else
 		paxos_retry_back_off(core, &in->retry);
 	paxos_arrival_ask_again(core, from, ob);

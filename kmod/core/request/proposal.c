@@ -17,6 +17,7 @@
 #include "replica/plausible.h"
 #include "replica/pull.h"
 #include "transport/flow.h"
+#include "transport/retry.h"
 #include "types/ballot.h"
 
 /* One tick retransmits for at most this many proposals. The others wait for the next tick. */

@@ -15,6 +15,7 @@
 #include "question.h"
 #include "state/submission.h"
 #include "transport/flow.h"
+#include "transport/retry.h"
 
 /* A retransmission also goes to a relay after this many times paxos_core_retry_ms(). */
 #define RELAY_AFTER	3
@@ -302,7 +303,7 @@ static bool poll_voters(struct paxos_core *core, const struct paxos_question *q,
 static u32 question_timeout(const struct paxos_core *core, const struct paxos_barrier_msg *msg)
 {
 	const u8 leader = asked_leader(core);
-	const u32 point = leader == core->config.node ? 0 : paxos_answer_us(core, leader);
+	const u32 point = leader == core->config.node ? 0 : paxos_pto_us(core, leader);
 	/* A reader that cannot count itself needs one more of the others. */
 	const u32 size = paxos_confirm_size(core) + !paxos_confirm_is_loyal(core, msg->ballot);
 	const u32 voters = msg->loyal ? 0 : paxos_quorum_us(core, size);

@@ -8,6 +8,7 @@
 #include "state/submission.h"
 #include "transmit.h"
 #include "transport/path.h"
+#include "transport/retry.h"
 
 /* A step sends at most this many submissions to another node. The next step sends more. */
 #define STEP_SUBMISSIONS	48

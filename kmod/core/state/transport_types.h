@@ -55,7 +55,7 @@ struct paxos_mark {
 };
 
 /**
- * struct paxos_share - a flow's share of this host's queue, see share.c
+ * struct paxos_share - a flow's share of this host's queue, see host_queue.c
  * @limit: datagrams that the flow may keep there in this period, 0 = as few as it can
  * @wait_ms: mean time for which they waited in the last period; valid if @limit is not 0
  * @period: number of the period
@@ -77,97 +77,137 @@ struct paxos_share {
 };
 
 /**
- * struct paxos_flow - congestion control for the values that go to one member, see flow.c
+ * struct paxos_host_queue - the datagrams of a flow that this host still holds, see host_queue.c
+ * @limit: limit on their number
+ * @lowest: fewest that the host held since @lowest_at
+ * @lowest_at: time when @lowest was last reset
+ * @binds: @limit is what determines &paxos_flow.room
+ * @held: @limit has stopped the last step that sent values
+ */
+struct paxos_host_queue {
+	u32 limit;
+	u32 lowest;
+	u32 lowest_at;
+	bool binds;
+	bool held;
+};
+
+/**
+ * struct paxos_rtt - the round-trip time to a member, see rtt.c
+ * @smoothed: the smoothed RTT and its variation
+ * @latest_us: the latest sample in microseconds
+ * @latest: that sample in ms
+ * @min: lowest recent sample in ms
+ * @next_min: lowest sample since @min_at
+ * @late_min: lowest sample since @late_at, 0 = the last probe was not both light and late
+ * @sampled: there has been a sample
+ * @sampled_at: time of the latest sample
+ * @min_at: time when @next_min was last reset
+ * @late_at: time of the first answer in a row of late answers to light probes
+ */
+struct paxos_rtt {
+	struct paxos_estimate smoothed;
+	u32 latest_us;
+	u16 latest;
+	u16 min;
+	u16 next_min;
+	u16 late_min;
+	bool sampled;
+	u32 sampled_at;
+	u32 min_at;
+	u32 late_at;
+};
+
+/**
+ * struct paxos_congestion - the congestion controller of a flow, see congestion.c
  * @window: limit on the bytes in flight, 0 = the flow has not been used
- * @threshold: slow start ends when @window reaches this size
- * @sent: bytes sent so far; this count wraps, as do @marked and @acked
- * @marked: @sent at the last probe
- * @acked: @sent at the last probe that was answered or given up
- * @room: bytes that this step may still send; valid if the member is in &paxos_flows.measured
- * @credit: bytes that pacing allows
- * @local: limit on the datagrams that this host still holds
- * @lowest: fewest datagrams that this host held since @local_at
- * @trip: the round-trip time
+ * @ssthresh: slow start ends when @window reaches this size
  * @delay: time in ms that the last answered probe spent in queues
- * @base: lowest recent round-trip time in ms
- * @next_base: lowest round-trip time since @base_at
- * @new_base: lowest round-trip time since @late_at, 0 = the last probe was not both light and late
- * @last_rtt: the last round-trip time in ms
- * @rounds: rounds in which @window has grown since it last shrank
- * @timeouts: timeouts since the last answer
- * @reprobes: probes that were repeated since the last answer
  * @delays: probes in a row that were delayed, at most 2
- * @n_marks: number of probes in @mark
- * @sampled: a round trip has been measured
- * @rested: the flow was idle before the bytes after @marked
- * @local_binds: @local is the limit that determines @room
- * @held: @local has stopped the last step that sent values
- * @stopped: the window or its pacing has stopped a step since the last probe
- * @probes: a probe is due, even if no bytes were sent since the last one
  * @cuts: 1 = a loss has ended the first slow start, 2 = that was begun again
  * @regrown: the window has grown since it last shrank, so a loss is a new one
- * @sent_at: time when @sent last rose
- * @sampled_at: time of the last measured round trip
- * @acked_at: time when an answer last raised @acked
- * @used_at: time when an answer last covered a good part of the window
- * @unmarked_at: time when the first byte after @marked was sent
- * @paced_at: time when @credit was last refilled
- * @grown: @acked when @window last grew or shrank
+ * @rounds: rounds in which @window has grown since it last shrank
+ * @grown: &paxos_flow.acked when @window last grew or shrank
  * @grown_at: start of the present round
- * @calm_ms: signs of loss in this time after @shrunk_at belong to losses that are dealt with
- * @shrunk_at: time when @window last shrank, or when an outage ended
- * @base_at: time when @next_base was last reset
- * @local_at: time when @lowest was last reset
- * @late_at: time of the first answer in a row of late answers to light probes
- * @round_trip_us: the last measured round-trip time in microseconds
- * @share: its share of this host's queue
- * @mark: the probes, oldest first
+ * @used_at: time when an answer last covered a good part of the window
+ * @recovery_at: start of the recovery period: @window has shrunk then, or an outage has ended
+ * @recovery_ms: length of that period; signs of loss in it belong to losses that are dealt with
  */
-struct paxos_flow {
+struct paxos_congestion {
 	u32 window;
-	u32 threshold;
-	u32 sent;
-	u32 marked;
-	u32 acked;
-	int room;
-	int credit;
-	u32 local;
-	u32 lowest;
-	struct paxos_estimate trip;
+	u32 ssthresh;
 	u32 delay;
-	u16 base;
-	u16 next_base;
-	u16 new_base;
-	u16 last_rtt;
-	u16 rounds;
-	u8 timeouts;
-	u8 reprobes;
 	u8 delays;
-	u8 n_marks;
-	bool sampled;
-	bool rested;
-	bool local_binds;
-	bool held;
-	bool stopped;
-	bool probes;
 	u8 cuts;
 	bool regrown;
-	u32 sent_at;
-	u32 sampled_at;
-	u32 acked_at;
-	u32 used_at;
-	u32 unmarked_at;
-	u32 paced_at;
+	u16 rounds;
 	u32 grown;
 	u32 grown_at;
-	u32 calm_ms;
-	u32 shrunk_at;
-	u32 base_at;
-	u32 local_at;
-	u32 late_at;
-	u32 round_trip_us;
-	struct paxos_share share;
+	u32 used_at;
+	u32 recovery_at;
+	u32 recovery_ms;
+};
+
+/**
+ * struct paxos_pacer - the token bucket of a flow on a long path
+ * @credit: bytes that may be sent
+ * @refilled_at: time when @credit was last refilled
+ */
+struct paxos_pacer {
+	int credit;
+	u32 refilled_at;
+};
+
+/**
+ * struct paxos_probes - the probes of a flow, see flow.c
+ * @marked: &paxos_flow.sent at the last probe
+ * @unmarked_at: time when the first byte after @marked was sent
+ * @n: number of probes in @mark
+ * @pto_count: probes that were repeated since the last answer
+ * @due: a probe is due, even if no bytes were sent since the last one
+ * @rested: the flow was idle before the bytes after @marked
+ * @stopped: the window or its pacing has stopped a step since the last probe
+ * @mark: the unanswered probes, oldest first
+ */
+struct paxos_probes {
+	u32 marked;
+	u32 unmarked_at;
+	u8 n;
+	u8 pto_count;
+	bool due;
+	bool rested;
+	bool stopped;
 	struct paxos_mark mark[PAXOS_FLOW_MARKS];
+};
+
+/**
+ * struct paxos_flow - the datagrams of values that go to one member, see flow.c
+ * @sent: bytes sent so far; this count wraps, as do its copies
+ * @acked: @sent at the last probe that was answered or given up
+ * @sent_at: time when @sent last rose
+ * @acked_at: time when an answer last raised @acked
+ * @room: bytes that this step may still send; valid if the member is in &paxos_flows.measured
+ * @timeouts: RTOs since the last answer
+ * @rtt: the round-trip time
+ * @cc: congestion control
+ * @pacer: pacing
+ * @host: its datagrams in this host's queue
+ * @share: its share of that queue beside other traffic
+ * @probes: the probes
+ */
+struct paxos_flow {
+	u32 sent;
+	u32 acked;
+	u32 sent_at;
+	u32 acked_at;
+	int room;
+	u8 timeouts;
+	struct paxos_rtt rtt;
+	struct paxos_congestion cc;
+	struct paxos_pacer pacer;
+	struct paxos_host_queue host;
+	struct paxos_share share;
+	struct paxos_probes probes;
 };
 
 /**

@@ -1,18 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Congestion control: how many bytes of values this node may send to a member now. P40 */
+/* Flows: how many bytes of values this node may send to a member now. P40 */
 #ifndef _PAXOS_CORE_FLOW_H
 #define _PAXOS_CORE_FLOW_H
 
-#include "retry.h"
-
-/* Bytes that Ethernet, IP and UDP add to a datagram. */
-#define PAXOS_FLOW_HEADERS	48
-#define PAXOS_FLOW_DATAGRAM	(PAXOS_WIRE_MAX + PAXOS_FLOW_HEADERS)
-
-/* Limits of &paxos_flow.window in bytes. */
-#define PAXOS_FLOW_MIN		(4 * PAXOS_FLOW_DATAGRAM)
-#define PAXOS_FLOW_INITIAL	(10 * PAXOS_FLOW_DATAGRAM)
-#define PAXOS_FLOW_MAX		(64 << 20)
+#include "congestion.h"
 
 /* Senders of values leave room for this many messages and entries in the outbox. */
 #define PAXOS_FLOW_RESERVE	10
@@ -21,12 +12,6 @@
 static inline bool paxos_flow_has_entry_room(const struct paxos_outbox *ob)
 {
 	return ob->n_entries < ob->max_entries - PAXOS_FLOW_RESERVE / 2;
-}
-
-/* Is the path so long that its values are paced, and that its window takes a while to grow? */
-static inline bool paxos_flow_is_long(const struct paxos_flow *f)
-{
-	return f->base > 2;
 }
 
 /* Has the member left two probes in a row unanswered? */
@@ -77,12 +62,12 @@ static inline void paxos_flow_charge(struct paxos_core *core, u64 nodes, size_t 
 
 		f->sent += (u32)bytes;
 		f->sent_at = (u32)core->now;
-		f->credit -= bytes;
+		f->pacer.credit -= bytes;
 		f->room -= bytes;
 		if (f->room > 0)
 			continue;
-		f->held = f->local_binds;
-		f->stopped |= !f->local_binds;
+		f->host.held = f->host.binds;
+		f->probes.stopped |= !f->host.binds;
 		all->closed |= left & -left;
 		all->unmarked |= left & -left;
 	}
@@ -98,14 +83,6 @@ void paxos_flow_refresh(struct paxos_core *core, u64 nodes);
 void paxos_flow_probe_again(struct paxos_core *core, u64 nodes);
 void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number);
 void paxos_flow_lost(struct paxos_core *core, u8 node);
-u32 paxos_flow_timeout(const struct paxos_core *core, const struct paxos_flow *f);
-bool paxos_flow_is_doubtful(const struct paxos_core *core, const struct paxos_flow *f);
 u64 paxos_flow_deadline(const struct paxos_core *core);
-
-/* Get the smoothed round-trip time in ms, 0 = below 1 ms or not known. */
-static inline u32 paxos_flow_rtt(const struct paxos_flow *f)
-{
-	return f->trip.mean / 1000;
-}
 
 #endif

@@ -5,8 +5,8 @@
  * sends four equal probes: two as a train, and then two singly. A queue that has room for the last
  * two had room for the train, and random loss does not hit only the train in trial after trial.
  */
-#include "flow.h"
 #include "offload.h"
+#include "rtt.h"
 
 #define PROBES		4
 #define PROBE_LENGTH	(PAXOS_WIRE_MAX + 8)	/* the least that a PATH may have */
@@ -31,7 +31,7 @@ static void begin_trial(struct paxos_core *core, u8 node, struct paxos_outbox *o
 	struct paxos_offload *o = &peer->offload;
 	unsigned int i;
 
-	o->due_at = core->now + paxos_flow_timeout(core, &peer->flow);
+	o->due_at = core->now + paxos_rto_ms(core, &peer->flow.rtt);
 	if (ob->n_out + PROBES > ob->max_out)
 		return;
 	o->nonce = core->features_nonce + 1;

@@ -36,7 +36,7 @@ size_t paxos_path_limit(const struct paxos_core *core, u64 nodes)
 		if (core->now >= peer->path.until || peer->flow.timeouts)
 			return (size_t)PAXOS_WIRE_MAX - core->overhead;
 		limit = min_t(u32, limit, peer->path.length);
-		limit = min_t(u32, limit, peer->flow.window / A_WINDOW & ~7U);
+		limit = min_t(u32, limit, peer->flow.cc.window / A_WINDOW & ~7U);
 	}
 	return max_t(u32, limit, PAXOS_WIRE_MAX) - core->overhead;
 }
@@ -72,7 +72,7 @@ void paxos_path_probe(struct paxos_core *core, u64 nodes, struct paxos_outbox *o
 {
 	for (; nodes && ob->n_out + 2 <= ob->max_out; nodes &= nodes - 1) {
 		struct paxos_peer *peer = &core->peer[__ffs64(nodes)];
-		const bool jumbo = peer->flow.window >= JUMBO_WINDOW;
+		const bool jumbo = peer->flow.cc.window >= JUMBO_WINDOW;
 		struct paxos_path *path = &peer->path;
 		const u64 to = nodes & -nodes;
 

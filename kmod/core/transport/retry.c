@@ -1,27 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * All senders take their timeouts from here. An answer is overdue after the round trip that the
- * member's flow has measured, and its spread (RFC 9002, 6.2.1). A promise or a vote also waits for
- * the member's disk. P38
+ * A sender waits for the PTO of rtt.c, and backs off exponentially (RFC 9002, 6.2.1). A promise or
+ * a vote also waits for the member's disk. P38
  */
 #include "flow.h"
 #include "retry.h"
 #include "state/submission.h"
-
-/* A member may need this long for a datagram, even if it has answered all probes at once. */
-#define MARGIN_US	300U
-
-void paxos_estimate_begin(struct paxos_estimate *e, u32 us)
-{
-	e->mean = us;
-	e->spread = 2 * us;
-}
-
-void paxos_estimate_add(struct paxos_estimate *e, u32 us)
-{
-	e->spread += (us > e->mean ? us - e->mean : e->mean - us) - DIV_ROUND_UP(e->spread, 4);
-	e->mean = (7 * e->mean + us) / 8;
-}
 
 /* The journal has reached @record. The time includes the wait for the journal's thread. */
 void paxos_flush_measure(struct paxos_core *core, u64 record)
@@ -37,30 +21,17 @@ void paxos_flush_measure(struct paxos_core *core, u64 record)
 	core->flush_ns = core->now_ns;
 }
 
-/* Get the time in microseconds after which an answer of @node that needs no disk is overdue. */
-u32 paxos_answer_us(const struct paxos_core *core, u8 node)
-{
-	const struct paxos_peer *peer = &core->peer[node - 1];
-	const struct paxos_estimate *trip = &peer->flow.trip;
-	const u32 margin = max(trip->spread, trip->mean / 4) + MARGIN_US;
-
-	if (!peer->flow.sampled)
-		return 1000 * paxos_core_retry_ms(core);
-	/* Unlike a probe, other messages may be held until they are in order. */
-	return min(trip->mean + margin + peer->order.window / 1000, PAXOS_RETRY_MAX_US);
-}
-
 /* A voter that has not reported its disk probably has one like this node's. */
 static u32 vote_us(const struct paxos_core *core, u8 node)
 {
-	return paxos_answer_us(core, node) +
+	return paxos_pto_us(core, node) +
 	       (core->peer[node - 1].flush_us ?: paxos_flush_us(core));
 }
 
 /* A voter that is down, or has never answered, must not pass for a fast one. */
 static bool will_answer(const struct paxos_core *core, const struct paxos_peer *peer)
 {
-	return peer->flow.sampled && !paxos_flow_is_dead(&peer->flow) &&
+	return peer->flow.rtt.sampled && !paxos_flow_is_dead(&peer->flow) &&
 	       paxos_core_hears(core, peer) && peer->state != PAXOS_STATE_NON_VOTING;
 }
 
@@ -69,13 +40,13 @@ static u32 fastest_quorum_us(const struct paxos_core *core, u32 size, bool votes
 	u32 sorted[PAXOS_VOTERS_MAX + 1], n = 1, i, us;
 	u64 nodes;
 
-	sorted[0] = MARGIN_US;
+	sorted[0] = PAXOS_ANSWER_DELAY_US;
 	for (nodes = paxos_core_others(core); nodes && n <= PAXOS_VOTERS_MAX; nodes &= nodes - 1) {
 		const u8 node = (u8)(__ffs64(nodes) + 1);
 
 		if (!will_answer(core, &core->peer[node - 1]))
 			continue;
-		us = votes ? vote_us(core, node) : paxos_answer_us(core, node);
+		us = votes ? vote_us(core, node) : paxos_pto_us(core, node);
 		for (i = n++; i > 1 && sorted[i - 1] > us; i--)
 			sorted[i] = sorted[i - 1];
 		sorted[i] = us;
@@ -87,7 +58,7 @@ static u32 fastest_quorum_us(const struct paxos_core *core, u32 size, bool votes
 	return min(us, PAXOS_RETRY_MAX_US);
 }
 
-/* Like paxos_answer_us(), for the @size fastest voters, of which this node is one. O(voters^2) */
+/* Like paxos_pto_us(), for the @size fastest voters, of which this node is one. O(voters^2) */
 u32 paxos_quorum_us(const struct paxos_core *core, u32 size)
 {
 	return fastest_quorum_us(core, size, false);
@@ -103,7 +74,7 @@ u32 paxos_votes_us(const struct paxos_core *core, u32 size)
 void paxos_retry_back_off(struct paxos_core *core, struct paxos_retry *r)
 {
 	const u8 leader = (u8)paxos_ballot_node(core->leader.ballot);
-	const u32 late = 1000 * paxos_core_retry_ms(core), us = max(r->us, MARGIN_US);
+	const u32 late = 1000 * paxos_core_retry_ms(core), us = max(r->us, PAXOS_ANSWER_DELAY_US);
 
 	if (us < late && 6 * us > late) {
 		/* The early waits have taken about twice the last one, and count towards this. */
@@ -127,12 +98,12 @@ static u32 submission_timeout(const struct paxos_core *core)
 
 	if (!node || node == core->config.node)
 		return late;
-	us = paxos_answer_us(core, node);
+	us = paxos_pto_us(core, node);
 	if (paxos_submission_is_kept(core) && core->state == PAXOS_STATE_VOTING &&
 	    !paxos_core_is_fast(core, all->ballot))
 		return us;
 	/* Only the decision acknowledges the value, and that waits for unknown disks. */
-	return max(us, late) + core->peer[node - 1].flow.trip.mean + paxos_flush_us(core);
+	return max(us, late) + core->peer[node - 1].flow.rtt.smoothed.mean + paxos_flush_us(core);
 }
 
 /* Restart the timer for the retransmission of this node's submissions. */

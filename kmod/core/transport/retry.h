@@ -1,17 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* When an answer is overdue, and the timers of all senders. P38 */
+/* The retransmission timers of all senders. P38 */
 #ifndef _PAXOS_CORE_RETRY_H
 #define _PAXOS_CORE_RETRY_H
 
-#include "state/state.h"
-
-#define PAXOS_RETRY_MAX_US	(1000U * PAXOS_RETRY_MAX_MS)
-
-/* Get the low bits of the step's time in microseconds. */
-static inline u32 paxos_clock_us(const struct paxos_core *core)
-{
-	return (u32)div_u64(core->now_ns, 1000);
-}
+#include "rtt.h"
 
 /* Let the timer expire at the first tick that is at least @us after the time @ns. */
 static inline void paxos_retry_start_at(struct paxos_retry *r, u64 ns, u32 us)
@@ -40,10 +32,7 @@ static inline u32 paxos_flush_us(const struct paxos_core *core)
 	return min(2 * core->flush.mean + core->flush.spread, PAXOS_RETRY_MAX_US);
 }
 
-void paxos_estimate_begin(struct paxos_estimate *e, u32 us);
-void paxos_estimate_add(struct paxos_estimate *e, u32 us);
 void paxos_flush_measure(struct paxos_core *core, u64 record);
-u32 paxos_answer_us(const struct paxos_core *core, u8 node);
 u32 paxos_quorum_us(const struct paxos_core *core, u32 size);
 u32 paxos_votes_us(const struct paxos_core *core, u32 size);
 void paxos_retry_back_off(struct paxos_core *core, struct paxos_retry *r);

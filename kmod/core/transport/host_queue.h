@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A flow's share of a queue in this host that other traffic keeps filled. P40 */
-#ifndef _PAXOS_CORE_SHARE_H
-#define _PAXOS_CORE_SHARE_H
+/* How many datagrams a flow keeps in the queues of this host. P40 */
+#ifndef _PAXOS_CORE_HOST_QUEUE_H
+#define _PAXOS_CORE_HOST_QUEUE_H
 
 #include "state/state.h"
 
-#define PAXOS_SHARE_PERIOD_MS	64
+/* The first value of &paxos_host_queue.limit. */
+#define PAXOS_HOST_QUEUE_INITIAL	6
+
+#define PAXOS_SHARE_PERIOD_MS		64
 
 /* Get the datagrams that a flow may keep in this host's queue beside other traffic, 0 = none. */
 static inline u32 paxos_share(const struct paxos_core *core, const struct paxos_flow *f)
@@ -15,6 +18,7 @@ static inline u32 paxos_share(const struct paxos_core *core, const struct paxos_
 	return f->share.limit;
 }
 
+int paxos_host_queue_room(const struct paxos_core *core, struct paxos_flow *f, u32 queued);
 void paxos_share_watch(const struct paxos_core *core, struct paxos_flow *f, u32 queued);
 
 #endif

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A FIFO serves each sender in proportion to the bytes that it keeps there. A flow keeps as few as
- * it can, so a TCP flow of this host would take nearly the whole link.
+ * A flow keeps as few datagrams in this host's queue as it can, so that heartbeats and votes wait
+ * little. But a FIFO serves each sender in proportion to the bytes that it keeps there, so a TCP
+ * flow of this host would take nearly the whole link.
  *
  * The length of the queue does not tell other traffic from a slow link. So once in a cycle, a flow
  * measures how long its datagrams wait while it keeps few, and then tries twice as many. If that
@@ -10,8 +11,11 @@
  * The cycles follow the clock, and each begins afresh. So all flows of the host take the same steps
  * together: they do not take each other for other traffic, and they divide the 3/7 evenly.
  */
-#include "flow.h"
-#include "share.h"
+#include "congestion.h"
+#include "host_queue.h"
+
+/* The queue keeps this many datagrams at its lowest, so that the link is never idle. */
+#define QUEUED_MIN	2
 
 #define PERIOD_MS	PAXOS_SHARE_PERIOD_MS
 
@@ -20,6 +24,30 @@ enum { DRAIN, MEASURE, TRY, PERIODS = 16 };
 
 /* A shorter wait is what a flow needs to keep the link busy from one tick to the next. */
 #define WAIT_MIN_MS	3
+
+/*
+ * Get the room in this host's queue. Nothing tells the core when a datagram leaves that queue, so
+ * the queue must last from one step to the next. The limit rises if the queue ran empty while the
+ * limit held values back, and falls by the part of the queue that did not drain for a whole round.
+ */
+int paxos_host_queue_room(const struct paxos_core *core, struct paxos_flow *f, u32 queued)
+{
+	struct paxos_host_queue *q = &f->host;
+	u32 limit;
+
+	if (q->held && !queued)
+		q->limit = min(q->limit + q->limit / 2 + 1, f->cc.window / PAXOS_FLOW_DATAGRAM);
+	q->held = false;
+	q->lowest = min(q->lowest, queued);
+	if (paxos_elapsed(core, q->lowest_at) >= PAXOS_ROUND_MS / 2) {
+		if (q->lowest > QUEUED_MIN)
+			q->limit -= min((q->lowest - QUEUED_MIN + 1) / 2, q->limit - QUEUED_MIN);
+		q->lowest = queued;
+		q->lowest_at = (u32)core->now;
+	}
+	limit = max(q->limit, paxos_share(core, f));
+	return (int)(limit - min(queued, limit)) * PAXOS_FLOW_DATAGRAM;
+}
 
 /* Get the limit for the period after @period, in which the flow has sent @datagrams. */
 static u32 next_limit(const struct paxos_core *core, struct paxos_share *s, u32 period,
@@ -54,7 +82,8 @@ static void end_period(const struct paxos_core *core, struct paxos_flow *f, u32 
 	s->limit = period == s->period + 1 ?
 		   next_limit(core, s, s->period % PERIODS, datagrams) : 0;
 	/* The delay has kept the window small. Half of it may wait for a probe. */
-	f->window = max(f->window, min_t(u32, 2 * s->limit * PAXOS_FLOW_DATAGRAM, PAXOS_FLOW_MAX));
+	f->cc.window = max(f->cc.window,
+			   min_t(u32, 2 * s->limit * PAXOS_FLOW_DATAGRAM, PAXOS_FLOW_MAX));
 	s->wait_ms = s->limit ? s->area / datagrams : 0;
 	s->period = period;
 	s->sent = f->sent;
