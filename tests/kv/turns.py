@@ -125,7 +125,7 @@ def steps_end_with_the_turn():
                                  ("snapshot", save, 6 * KIB),
                                  ("HashKV", lambda _: server.call("HashKV"), 6 * KIB),
                                  ("Hash", lambda _: server.call("Hash"), 6 * KIB),
-                                 ("watch", functools.partial(replay, count=100), 24 * KIB)):
+                                 ("watch", functools.partial(replay, count=100), 40 * KIB)):
             server.meter.reset(SLOW)
             work(server)
             assert 0 < server.meter.bytes <= most, (what, server.meter.bytes)

@@ -249,10 +249,13 @@ static void begin_events(struct watch *w, const struct batch *b, struct buffer *
 	w->quiet = false;
 }
 
-/* As in etcd, a watch that keeps up gets an answer for each revision. Some clients count them. */
+/*
+ * As in etcd, a watch that keeps up gets an answer for each revision. Some clients count them.
+ * Otherwise etcd puts 1,000 revisions into an answer, and so many short events fill two steps.
+ */
 static size_t batch_room(const struct watch *w, size_t room)
 {
-	return w->live && revision() - w->next < LIVE_LAG ? 1 : room;
+	return w->live && revision() - w->next < LIVE_LAG ? 1 : 2 * room;
 }
 
 /* A watch can be cancelled only between two messages, so one that fits goes in one step. */
