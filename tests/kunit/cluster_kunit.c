@@ -219,7 +219,7 @@ static void open_flows(struct paxos_core *core, u64 now)
 
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
 		core->peer[i].flow = (struct paxos_flow){
-			.window = PAXOS_FLOW_MAX, .sent_at = max(now, core->now),
+			.cc.window = PAXOS_FLOW_MAX, .sent_at = max(now, core->now),
 		};
 }
 

@@ -214,8 +214,72 @@ static void longer_route_becomes_the_base(struct kunit *test)
 	KUNIT_EXPECT_GT(test, paxos_rto_ms(&node->core, &f->rtt), PAXOS_RETRY_MS);
 }
 
+/* Probe node 2 without values, and let the answer take @us. */
+static void probe_for(struct cluster_node *node, u32 us)
+{
+	struct paxos_core *core = &node->core;
+
+	core->now_ns = max(core->now_ns, 1000000 * core->now);
+	flow_to(core, 2)->probes.due = true;
+	paxos_flow_mark(core, flow_to(core, 2), PAXOS_WIRE_HELLO, ++core->nonce, true);
+	core->now_ns += 1000ULL * us;
+	core->now = div_u64(core->now_ns, 1000000);
+	paxos_flow_answered(core, 2, PAXOS_WIRE_HELLO, core->nonce);
+}
+
+static struct cluster_node *new_sender_on_a_short_path(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+
+	probe_for(node, 75);
+	node->core.now += 200;
+	return node;
+}
+
+static void one_stall_changes_no_estimate(struct kunit *test)
+{
+	struct cluster_node *node = new_sender_on_a_short_path(test);
+	struct paxos_core *core = &node->core;
+	struct paxos_flow *f = flow_to(core, 2);
+	const u32 pto = paxos_pto_us(core, 2);
+
+	/* Two probes meet the stall, and the answer to the first comes first. */
+	core->now_ns = 1000000 * core->now;
+	paxos_flow_mark(core, f, PAXOS_WIRE_HELLO, ++core->nonce, true);
+	core->now_ns = 1000000 * (core->now += 5);
+	f->probes.due = true;
+	paxos_flow_mark(core, f, PAXOS_WIRE_HELLO, ++core->nonce, true);
+	core->now_ns = 1000000 * (core->now += 30);
+	paxos_flow_answered(core, 2, PAXOS_WIRE_HELLO, core->nonce - 1);
+	paxos_flow_answered(core, 2, PAXOS_WIRE_HELLO, core->nonce);
+	KUNIT_EXPECT_EQ(test, paxos_pto_us(core, 2), pto);
+	KUNIT_EXPECT_EQ(test, f->rtt.latest_us, 75);
+	KUNIT_EXPECT_TRUE(test, paxos_flow_needs_probe(core, f));
+	probe_for(node, 75);
+	probe_for(node, 35000);
+	KUNIT_EXPECT_LE(test, paxos_pto_us(core, 2), pto);
+	KUNIT_EXPECT_EQ(test, f->rtt.min, 0);
+}
+
+static void estimate_from_a_past_delay_is_measured_again(struct kunit *test)
+{
+	struct cluster_node *node = new_sender_on_a_short_path(test);
+	struct paxos_core *core = &node->core;
+	const struct paxos_rtt *rtt = &flow_to(core, 2)->rtt;
+
+	probe_for(node, 8000);
+	probe_for(node, 8000);
+	KUNIT_EXPECT_GT(test, paxos_pto_us(core, 2), 8000);
+	core->now += PAXOS_HELLO_MS;
+	KUNIT_EXPECT_TRUE(test, paxos_rtt_is_doubtful(core, rtt));
+	probe_for(node, 75);
+	KUNIT_EXPECT_LT(test, paxos_pto_us(core, 2), 1000);
+	core->now += PAXOS_HELLO_MS;
+	KUNIT_EXPECT_FALSE(test, paxos_rtt_is_doubtful(core, rtt));
+}
+
 /* Repeated probes and a timeout come before the first answer. */
-static void route_that_grew_in_a_pause_becomes_the_base_at_once(struct kunit *test)
+static void route_that_grew_in_a_pause_becomes_the_base_after_two_answers(struct kunit *test)
 {
 	struct cluster_node *node = new_sender(test);
 	struct paxos_core *core = &node->core;
@@ -232,6 +296,8 @@ static void route_that_grew_in_a_pause_becomes_the_base_at_once(struct kunit *te
 	KUNIT_ASSERT_GT(test, f->probes.pto_count, 0);
 	KUNIT_ASSERT_GT(test, f->timeouts, 0);
 	paxos_flow_answered(core, 2, PAXOS_WIRE_HELLO, nonce + 1);
+	KUNIT_EXPECT_EQ(test, f->rtt.min, 0);
+	probe_for(node, 45000);
 	KUNIT_EXPECT_EQ(test, f->rtt.min, 40);
 }
 
@@ -560,7 +626,7 @@ static void gap_in_the_votes_is_repeated_before_the_timeout(struct kunit *test)
 	submit_at(c, 1, 1, 20);
 	cluster_pass(c, 2);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, 2);
-	KUNIT_EXPECT_LT(test, flow_to(cluster_core(c, 1), 2)->window, PAXOS_FLOW_INITIAL);
+	KUNIT_EXPECT_LT(test, flow_to(cluster_core(c, 1), 2)->cc.window, PAXOS_FLOW_INITIAL);
 }
 
 static void slow_decision_repeats_only_the_last_submission(struct kunit *test)
@@ -719,7 +785,9 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(one_early_probe_does_not_lower_the_base),
 	KUNIT_CASE(delay_shrinks_the_window),
 	KUNIT_CASE(longer_route_becomes_the_base),
-	KUNIT_CASE(route_that_grew_in_a_pause_becomes_the_base_at_once),
+	KUNIT_CASE(one_stall_changes_no_estimate),
+	KUNIT_CASE(estimate_from_a_past_delay_is_measured_again),
+	KUNIT_CASE(route_that_grew_in_a_pause_becomes_the_base_after_two_answers),
 	KUNIT_CASE(slow_start_resumes_once_on_a_path_that_reorders),
 	KUNIT_CASE(late_first_answer_is_measured_again),
 	KUNIT_CASE(long_path_spreads_the_window),

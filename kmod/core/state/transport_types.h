@@ -101,6 +101,10 @@ struct paxos_host_queue {
  * @next_min: lowest sample since @min_at
  * @late_min: lowest sample since @late_at, 0 = the last probe was not both light and late
  * @sampled: there has been a sample
+ * @suspect: the answer to a light probe was late, and none has been in time since
+ * @suspect_first: that probe was the first after a pause
+ * @suspect_ms: its round trip
+ * @suspect_at_us: low bits of the time of its answer, in microseconds
  * @sampled_at: time of the latest sample
  * @min_at: time when @next_min was last reset
  * @late_at: time of the first answer in a row of late answers to light probes
@@ -113,6 +117,10 @@ struct paxos_rtt {
 	u16 next_min;
 	u16 late_min;
 	bool sampled;
+	bool suspect;
+	bool suspect_first;
+	u16 suspect_ms;
+	u32 suspect_at_us;
 	u32 sampled_at;
 	u32 min_at;
 	u32 late_at;

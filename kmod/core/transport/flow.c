@@ -332,17 +332,24 @@ static bool follows_loss(const struct paxos_core *core, const struct paxos_peer 
 }
 
 /* The probe @m itself is answered, and has acknowledged @acked bytes. */
-static void take_sample(struct paxos_core *core, u8 node, const struct paxos_mark *m, u32 acked)
+static void take_sample(struct paxos_core *core, u8 node, struct paxos_mark *m, u32 acked)
 {
 	struct paxos_peer *peer = paxos_core_peer(core, node);
-	const u32 delay = paxos_rtt_sample(core, peer, m);
+	const bool suspect = paxos_rtt_is_suspect(core, node, m);
+	const u16 ms = paxos_mark_age(core, m);
 	struct paxos_flow *f = &peer->flow;
-	/* With a share of this host's queue, the flow has chosen the delay there. */
-	const u32 chosen = paxos_share(core, f) ? min(f->share.wait_ms, delay) : 0;
+	u32 delay, chosen;
 
+	if (!suspect)
+		paxos_rtt_sample(core, peer, m);
+	else if (!f->probes.n)
+		request_probe(core, node);
+	delay = (u32)(ms - min(ms, f->rtt.min));
+	/* With a share of this host's queue, the flow has chosen the delay there. */
+	chosen = paxos_share(core, f) ? min(f->share.wait_ms, delay) : 0;
 	if (!m->outdated && f->cc.window)
 		paxos_cc_acked(core, f, m, acked, delay - chosen);
-	if (paxos_rtt_follow_route(core, &f->rtt, m, delay))
+	if (!suspect && paxos_rtt_follow_route(core, &f->rtt, m, delay))
 		paxos_cc_route_changed(&f->cc);
 	if (peer->order.window)
 		paxos_cc_reordered(core, &f->cc);

@@ -15,6 +15,12 @@
 /* A delay that the smallest window does not lower within this time counts as part of the path. */
 #define LATE_MS		1000
 
+/* An estimate is stale after this time without a sample. */
+#define STALE_MS	(PAXOS_HELLO_MS / 2)
+
+/* An estimate is doubtful if it exceeds twice the minimum RTT by this much. */
+#define DOUBTFUL_US	2000
+
 void paxos_estimate_begin(struct paxos_estimate *e, u32 us)
 {
 	e->mean = us;
@@ -48,35 +54,90 @@ u32 paxos_rto_ms(const struct paxos_core *core, const struct paxos_rtt *rtt)
 	return max(paxos_core_retry_ms(core), ms + max(rtt->smoothed.spread / 1000, ms / 2));
 }
 
-/* Does the timeout rest on old, long round trips? One late answer would lengthen it for good. */
-bool paxos_rtt_is_doubtful(const struct paxos_core *core, const struct paxos_rtt *rtt)
+static bool is_stale(const struct paxos_core *core, const struct paxos_rtt *rtt)
 {
-	return paxos_rto_ms(core, rtt) > max_t(u32, PAXOS_RETRY_MS, 2U * rtt->min) &&
-	       paxos_elapsed(core, rtt->sampled_at) >= PAXOS_HELLO_MS / 2;
+	return paxos_elapsed(core, rtt->sampled_at) >= STALE_MS;
 }
 
-/* The probe @m is answered now. Returns the time in ms for which it has waited in queues. */
-u32 paxos_rtt_sample(const struct paxos_core *core, struct paxos_peer *peer,
-		     const struct paxos_mark *m)
+/* Did the last samples include a queue or a stall? Without a new one, the timeouts stay long. */
+bool paxos_rtt_is_doubtful(const struct paxos_core *core, const struct paxos_rtt *rtt)
+{
+	return rtt->smoothed.mean + rtt->smoothed.spread > 2000U * rtt->min + DOUBTFUL_US &&
+	       is_stale(core, rtt);
+}
+
+static u32 sample_us(const struct paxos_core *core, const struct paxos_mark *m)
+{
+	return min(paxos_clock_us(core) - m->at_us, 1000U * (paxos_mark_age(core, m) + 1U));
+}
+
+/**
+ * paxos_rtt_is_suspect - must the answer to a probe be left out of the estimate?
+ * @core: the group
+ * @node: the member that has answered
+ * @m: a copy of the probe's mark; if it confirms a suspect probe, it takes over that one's flags
+ *
+ * A timeout sends a probe just when the member is late, and all probes that meet the same stall are
+ * late together. So a late answer to a light probe counts only if a probe that leaves afterwards is
+ * late too.
+ *
+ * Return: true if the caller must send another probe instead of taking the sample.
+ */
+bool paxos_rtt_is_suspect(struct paxos_core *core, u8 node, struct paxos_mark *m)
+{
+	struct paxos_rtt *rtt = &paxos_core_peer(core, node)->flow.rtt;
+	const u32 us = sample_us(core, m);
+
+	if (!rtt->sampled || us <= paxos_pto_us(core, node)) {
+		rtt->suspect = false;
+		return false;
+	}
+	if (!rtt->suspect) {
+		rtt->suspect = m->light;
+		rtt->suspect_first = m->first;
+		rtt->suspect_ms = paxos_mark_age(core, m);
+		rtt->suspect_at_us = paxos_clock_us(core);
+		return rtt->suspect;
+	}
+	if (us > paxos_clock_us(core) - rtt->suspect_at_us)
+		return true;
+	if (rtt->suspect_first) {
+		rtt->suspect_first = false;
+		rtt->late_min = rtt->suspect_ms;
+		rtt->late_at = (u32)core->now;
+		m->first = true;
+		m->light = true;
+	}
+	return false;
+}
+
+/* The probe @m is answered now. */
+void paxos_rtt_sample(const struct paxos_core *core, struct paxos_peer *peer,
+		      const struct paxos_mark *m)
 {
 	struct paxos_rtt *rtt = &peer->flow.rtt;
+	struct paxos_estimate *e = &rtt->smoothed;
 	const u16 ms = paxos_mark_age(core, m);
 	/* A probe that has overtaken the values says nothing about their path. */
 	const u16 low = peer->order.window ? max(ms, rtt->latest) : ms;
+	const bool stale = is_stale(core, rtt);
 
 	rtt->latest = ms;
-	rtt->latest_us = min(paxos_clock_us(core) - m->at_us, 1000U * (ms + 1U));
+	rtt->latest_us = sample_us(core, m);
 	rtt->sampled_at = (u32)core->now;
 	/* Start anew if even the fastest answer so far was an outlier. */
 	if (!rtt->sampled || low < rtt->min / 4) {
 		rtt->sampled = true;
-		paxos_estimate_begin(&rtt->smoothed, rtt->latest_us);
+		paxos_estimate_begin(e, rtt->latest_us);
 		rtt->min = ms;
 		rtt->next_min = ms;
 		rtt->min_at = (u32)core->now;
-		return 0;
+		return;
 	}
-	paxos_estimate_add(&rtt->smoothed, rtt->latest_us);
+	paxos_estimate_add(e, rtt->latest_us);
+	/* Rare samples would take a minute to outweigh an old queue or stall. */
+	if (stale && 3 * rtt->latest_us < e->mean + e->spread)
+		paxos_estimate_begin(e, rtt->latest_us);
 	if (paxos_elapsed(core, rtt->min_at) >= MIN_PERIOD_MS) {
 		rtt->min = rtt->next_min;
 		rtt->next_min = low;
@@ -84,7 +145,6 @@ u32 paxos_rtt_sample(const struct paxos_core *core, struct paxos_peer *peer,
 	}
 	rtt->min = min(rtt->min, low);
 	rtt->next_min = min(rtt->next_min, low);
-	return ms > rtt->min ? (u32)(ms - rtt->min) : 0;
 }
 
 /*

@@ -48,8 +48,9 @@ static inline u32 paxos_delay_target(const struct paxos_core *core)
 
 void paxos_estimate_begin(struct paxos_estimate *e, u32 us);
 void paxos_estimate_add(struct paxos_estimate *e, u32 us);
-u32 paxos_rtt_sample(const struct paxos_core *core, struct paxos_peer *peer,
-		     const struct paxos_mark *m);
+bool paxos_rtt_is_suspect(struct paxos_core *core, u8 node, struct paxos_mark *m);
+void paxos_rtt_sample(const struct paxos_core *core, struct paxos_peer *peer,
+		      const struct paxos_mark *m);
 bool paxos_rtt_follow_route(const struct paxos_core *core, struct paxos_rtt *rtt,
 			    const struct paxos_mark *m, u32 delay);
 bool paxos_rtt_is_doubtful(const struct paxos_core *core, const struct paxos_rtt *rtt);
