@@ -346,21 +346,6 @@ static void one_write_answers_a_whole_window(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_journal_deadline(&b->j, b->core), PAXOS_JOURNAL_IDLE_MS);
 }
 
-static void votes_wait_for_the_last_batch_of_a_pass(struct kunit *test)
-{
-	struct bed *b = new_bed(test);
-	u64 s;
-
-	for (s = 1; s <= 10; s++)
-		put(b, s, 1, 1, PAXOS_VALUE_MAX);
-	write_once(b, 0);
-	KUNIT_EXPECT_EQ(test, b->votes, 0);
-	write_once(b, 0);
-	KUNIT_EXPECT_EQ(test, b->votes, 10);
-	restart(b);
-	expect_value(b, 10, false, 1);
-}
-
 static void vote_for_another_value_does_not_become_chosen(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -894,6 +879,107 @@ static void half_of_a_pass_saves_half_of_the_prefix(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->core->log.prefix, 7);
 }
 
+/* Vote for long values, of which seven fit into a batch. @instances ends with 0. */
+static struct bed *bed_with_votes(struct kunit *test, const u8 *instances)
+{
+	struct bed *b = new_bed(test);
+
+	for (; *instances; instances++)
+		put(b, *instances, 1, 11, PAXOS_VALUE_MAX);
+	return b;
+}
+
+static const u8 ten_in_order[] = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 0 };
+
+/* P7, P33b */
+static void votes_leave_after_their_batch_and_survive_a_crash(struct kunit *test)
+{
+	struct bed *b = bed_with_votes(test, ten_in_order);
+	const u64 batch = b->j.ring.head.number;
+	u64 s;
+
+	prepare(b, 2, 11, false);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->votes, 7);
+	KUNIT_EXPECT_EQ(test, b->core->batch, batch);
+	KUNIT_EXPECT_EQ(test, paxos_journal_deadline(&b->j, b->core), 0);
+	restart(b);
+	for (s = 1; s <= 7; s++)
+		expect_value(b, s, false, 11);
+	KUNIT_EXPECT_EQ(test, b->core->promise.ballot, ballot(2));
+}
+
+static void no_vote_leaves_before_an_older_one_is_written(struct kunit *test)
+{
+	struct bed *b = bed_with_votes(test, (u8[]){ 1, 2, 3, 10, 4, 5, 6, 7, 8, 9, 0 });
+
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->votes, 3);
+	write_all(b);
+	KUNIT_EXPECT_EQ(test, b->votes, 10);
+	KUNIT_EXPECT_EQ(test, b->slots, 10);
+}
+
+static void vote_that_changes_during_a_pass_waits(struct kunit *test)
+{
+	struct bed *b = bed_with_votes(test, (u8[]){ 1, 2, 3, 4, 5, 6, 7, 8, 0 });
+
+	KUNIT_ASSERT_FALSE(test, paxos_journal_fill(&b->j, b->core));
+	put(b, 1, 2, 12, 8);
+	put(b, 8, 2, 12, PAXOS_VALUE_MAX);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->votes, 6);
+	write_all(b);
+	KUNIT_EXPECT_EQ(test, b->votes, 8);
+	restart(b);
+	expect_value(b, 1, false, 12);
+	expect_value(b, 8, false, 12);
+}
+
+static void no_record_is_durable_before_the_prefix_of_its_pass(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	const u64 durable = b->core->durable;
+	u64 s;
+
+	for (s = 1; s <= 10; s++)
+		put(b, s, 0, 11, PAXOS_VALUE_MAX);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->core->durable, durable);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->core->durable, b->core->record);
+}
+
+static void new_votes_share_a_batch_with_the_rest_of_a_pass(struct kunit *test)
+{
+	struct bed *b = bed_with_votes(test, ten_in_order);
+	u64 s;
+
+	write_once(b, 0);
+	for (s = 11; s <= 14; s++)
+		put(b, s, 1, 11, PAXOS_VALUE_MAX);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->votes, 14);
+	KUNIT_EXPECT_EQ(test, b->slots, 14);
+}
+
+static u32 calls_for_a_batch(struct kunit *test, u64 last)
+{
+	struct bed *b = bed_with_votes(test, ten_in_order);
+	u32 calls = 1;
+
+	b->core->log.window = 4096;
+	put(b, last, 1, 11, 8);
+	while (!paxos_journal_fill(&b->j, b->core))
+		calls++;
+	return calls;
+}
+
+static void search_for_older_votes_takes_several_calls(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, calls_for_a_batch(test, 4000), calls_for_a_batch(test, 11) + 3);
+}
+
 static void damage_at_the_end_of_a_turn_is_refused(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -1221,7 +1307,6 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(promise_after_a_saved_vote_survives),
 	KUNIT_CASE(repeated_prepare_is_answered_after_a_crash),
 	KUNIT_CASE(one_write_answers_a_whole_window),
-	KUNIT_CASE(votes_wait_for_the_last_batch_of_a_pass),
 	KUNIT_CASE(vote_for_another_value_does_not_become_chosen),
 	KUNIT_CASE(ballot_of_a_vote_for_another_value_stays_promised),
 	KUNIT_CASE(ballot_of_a_trimmed_vote_survives),
@@ -1253,6 +1338,12 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(restored_machine_writes_nothing),
 	KUNIT_CASE(vote_behind_a_pass_is_in_the_next_one),
 	KUNIT_CASE(half_of_a_pass_saves_half_of_the_prefix),
+	KUNIT_CASE(votes_leave_after_their_batch_and_survive_a_crash),
+	KUNIT_CASE(no_vote_leaves_before_an_older_one_is_written),
+	KUNIT_CASE(vote_that_changes_during_a_pass_waits),
+	KUNIT_CASE(no_record_is_durable_before_the_prefix_of_its_pass),
+	KUNIT_CASE(new_votes_share_a_batch_with_the_rest_of_a_pass),
+	KUNIT_CASE(search_for_older_votes_takes_several_calls),
 	KUNIT_CASE(damage_at_the_end_of_a_turn_is_refused),
 	KUNIT_CASE(batch_of_a_voter_outlasts_another_incarnation),
 	KUNIT_CASE(batch_that_is_needed_is_never_overwritten),

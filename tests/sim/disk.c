@@ -351,6 +351,10 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 	rng = disk_rng(d, KNOB_log_size);
 	if (rng_chance(&rng, 500) && !is_timed(sim))
 		d->journal.copy_above = rng_between(&rng, 20, 200) + 2 * node->pool.used / BLOCK;
+	/* Few passes need several batches, unless a batch ends after a slot or a few. */
+	if (rng_chance(&rng, 300) && !is_timed(sim))
+		d->journal.unused = PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX -
+				    sizeof(struct paxos_journal_batch) - rng_below(&rng, 512);
 	if (!keeps)
 		return true;
 	if (node->core.batch < d->batch && !node->old) {

@@ -196,7 +196,10 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 		j->pass.prefix = core->log.prefix;
 		j->pass.next = core->saved + 1;
 		j->pass.last = core->log.top;
+		j->pass.newest = 0;
 	}
+	j->pass.scan = 0;
+	j->pass.release = j->pass.record;
 	j->grow_to = j->wanted;
 	/* A copy that begins after the wrap ends before the old tail, so it does not wrap. */
 	if (!j->copy.from.number &&
@@ -263,6 +266,54 @@ static void put_memberships(struct paxos_journal *j, const struct paxos_core *co
 	}
 }
 
+/* Put the pass's changed slots into the batch. Returns false if @budget or @slice is used up. */
+static bool put_changed(struct paxos_journal *j, const struct paxos_core *core, int *budget,
+			u32 slice)
+{
+	const u32 room = j->copy.from.number ? ROOM_NEW : ROOM;
+	struct paxos_journal_pass *pass = &j->pass;
+
+	pass->next = max(pass->next, core->log.trim + 1);
+	for (; pass->next <= pass->last; pass->next++) {
+		const struct paxos_slot *slot;
+
+		if (!(*budget)-- || j->length > slice)
+			return false;
+		slot = paxos_log_find(&core->log, pass->next);
+		if (!slot || slot->record <= core->durable)
+			continue;
+		if (j->length > ROOM - j->unused || !put_slot(j, slot, room))
+			break;
+		if (slot->record <= pass->record)
+			pass->newest = max(pass->newest, slot->record);
+	}
+	return true;
+}
+
+/*
+ * P7: if the pass goes on after this batch, the batch makes only the records durable that lie below
+ * those of all unwritten slots. A slot that changes meanwhile gets a record above the pass's, so
+ * the lock may be released between two calls. Returns false if @budget is used up.
+ */
+static bool find_release(struct paxos_journal_pass *pass, const struct paxos_core *core,
+			 int *budget)
+{
+	/* Decisions and memberships have records but no marked slot. They need the whole prefix. */
+	if (pass->next <= min(pass->prefix, pass->last))
+		pass->release = 0;
+	pass->scan = max(pass->scan, pass->next);
+	for (; pass->scan <= pass->last && pass->release > core->durable; pass->scan++) {
+		const struct paxos_slot *slot;
+
+		if (!(*budget)--)
+			return false;
+		slot = paxos_log_find(&core->log, pass->scan);
+		if (slot && slot->record > core->durable)
+			pass->release = min(pass->release, slot->record - 1);
+	}
+	return true;
+}
+
 /*
  * Fill in j->durable. It says how far the journal will be when this batch is durable.
  */
@@ -287,10 +338,13 @@ static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 	 *   batches raised the number, the old copy could go unnoticed.
 	 */
 	d->batch = j->fresh && !core->hold ? j->ring.head.number : core->batch;
-	if (pass->next <= pass->last)
-		return;
-	d->record = pass->record;
-	pass->next = 0;
+	d->record = pass->next > pass->last ? pass->record : max(d->record, pass->release);
+	/*
+	 * A new pass also takes the slots that have changed meanwhile, so its batches are full. But
+	 * it would write a slot again whose record this pass has written and cannot release yet.
+	 */
+	if (pass->next > pass->last || (d->record > core->durable && pass->newest <= d->record))
+		pass->next = 0;
 }
 
 /*
@@ -342,7 +396,6 @@ static void put_node(struct paxos_journal *j, const struct paxos_core *core)
  */
 bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 {
-	struct paxos_journal_pass *pass = &j->pass;
 	struct paxos_journal_copy *copy = &j->copy;
 	const struct paxos_log *log = &core->log;
 	const u32 slice = j->length + SLICE_BYTES;
@@ -353,14 +406,8 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 		return true;
 	if (!j->length)
 		begin_batch(j, core);
-	for (pass->next = max(pass->next, log->trim + 1); pass->next <= pass->last; pass->next++) {
-		if (!n-- || j->length > slice)
-			return false;
-		slot = paxos_log_find(log, pass->next);
-		if (slot && slot->record > core->durable &&
-		    !put_slot(j, slot, copy->from.number ? ROOM_NEW : ROOM))
-			break;
-	}
+	if (!put_changed(j, core, &n, slice))
+		return false;
 	/*
 	 * Copy the slots in descending order of their instances. A copy may take many batches, and
 	 * the log may be trimmed meanwhile. A trim deletes the lowest instances, and the copy ends
@@ -376,6 +423,8 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 	}
 	if (copy->next <= log->trim)
 		copy->next = 0;
+	if (!find_release(&j->pass, core, &n))
+		return false;
 	end_slots(j, core);
 	put_node(j, core);
 	return true;

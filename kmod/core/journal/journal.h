@@ -23,12 +23,18 @@
  * @prefix: decided prefix when the pass began
  * @next: next instance to look at, 0 = no pass is under way
  * @last: last instance to look at
+ * @newest: highest record up to @record among the slots that the pass has written
+ * @scan: next instance at which the present batch looks for a record that it leaves unwritten
+ * @release: the batch makes no record above this one durable, unless it ends the pass
  */
 struct paxos_journal_pass {
 	u64 record;
 	u64 prefix;
 	u64 next;
 	u64 last;
+	u64 newest;
+	u64 scan;
+	u64 release;
 };
 
 /**
@@ -63,6 +69,8 @@ struct paxos_journal_cut {
  * @grow_to: value of @wanted when the last batch was begun
  * @copy_above: when more than this many blocks of the ring are in use, trimmed batches are freed.
  *	If that is not enough, a copy of the log begins.
+ * @unused: a batch takes no further changed slot once less than this much room is left; tests raise
+ *	it to get many short batches
  * @buf: memory of PAXOS_BATCH_BYTES for the write; the caller provides it, and must not change it
  *	after paxos_restore()
  * @length: length of the batch in @buf in bytes, 0 = none was begun
@@ -87,6 +95,7 @@ struct paxos_journal {
 	u64 wanted;
 	u64 grow_to;
 	u64 copy_above;
+	u32 unused;
 	u8 *buf;
 	u32 length;
 	u32 zeros;
