@@ -126,6 +126,7 @@ static int store_read(struct journal_store *store)
 	r->core = group->core;
 	r->restore.reader.disk = &store->file.disk;
 	r->restore.refill = store_refill;
+	paxos_disk_begin_scan(&store->file);
 	err = paxos_restore(&r->core, &store->journal, &r->restore);
 	if (err) {
 		paxos_group_clear_core(&r->core);

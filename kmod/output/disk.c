@@ -21,29 +21,57 @@
 
 #define TOUCH_DELAY	(30 * HZ)
 
+/* The block layer splits a read of this length into requests that run at the same time. */
+#define AHEAD_BYTES	(4 << 20)
+
+/**
+ * struct paxos_read_ahead - the buffer with which a start reads the journal
+ * @buf: the blocks, as the disk had them before the first write
+ * @pages: the pages of @buf
+ * @block: number of the first block
+ * @n: number of blocks
+ */
+struct paxos_read_ahead {
+	u8 buf[AHEAD_BYTES];
+	struct bio_vec pages[AHEAD_BYTES / PAGE_SIZE];
+	u64 block;
+	u32 n;
+};
+
 /* Its work may wait for a disk that hangs, so it shares no queue with other work. */
 static struct workqueue_struct *touch_queue;
+
+static void list_pages(struct bio_vec *pages, size_t n, const u8 *buf)
+{
+	size_t i;
+
+	for (i = 0; i < n; i++) {
+		pages[i].bv_page = vmalloc_to_page(buf + i * PAGE_SIZE);
+		pages[i].bv_len = PAGE_SIZE;
+		pages[i].bv_offset = 0;
+	}
+}
 
 /*
  * Read or write with the credentials of the program that opened the file. This runs in a kernel
  * thread, and the thread's own credentials would grant all privileges.
  */
-static int disk_transfer(struct paxos_disk *disk, unsigned int direction, u64 block, u32 n)
+static int disk_transfer(struct paxos_file *f, unsigned int direction, u8 *buf,
+			 const struct bio_vec *pages, u64 block, u32 n)
 {
-	struct paxos_file *f = container_of(disk, struct paxos_file, disk);
 	const struct cred *old = override_creds(f->file->f_cred);
 	const size_t bytes = n * PAXOS_JOURNAL_BLOCK;
 	loff_t pos = block * PAXOS_JOURNAL_BLOCK;
 	struct iov_iter iter;
 	ssize_t done;
 
-	iov_iter_bvec(&iter, direction, f->pages, DIV_ROUND_UP(bytes, PAGE_SIZE), bytes);
-	flush_kernel_vmap_range(f->buf, bytes);
+	iov_iter_bvec(&iter, direction, pages, DIV_ROUND_UP(bytes, PAGE_SIZE), bytes);
+	flush_kernel_vmap_range(buf, bytes);
 	if (direction == ITER_SOURCE)
 		done = paxos_iter_write(f->file, &iter, &pos);
 	else
 		done = vfs_iter_read(f->file, &iter, &pos, 0);
-	invalidate_kernel_vmap_range(f->buf, bytes);
+	invalidate_kernel_vmap_range(buf, bytes);
 	revert_creds(old);
 	/* I/O on a RAM disk never sleeps, so without this call the thread would keep the CPU. */
 	cond_resched();
@@ -52,12 +80,61 @@ static int disk_transfer(struct paxos_disk *disk, unsigned int direction, u64 bl
 	return done == bytes ? 0 : -EIO;
 }
 
+/**
+ * paxos_disk_begin_scan - read ahead until the first write
+ * @f: the journal
+ *
+ * Without the memory for that, the reads are short.
+ *
+ * Context: process.
+ */
+void paxos_disk_begin_scan(struct paxos_file *f)
+{
+	struct paxos_read_ahead *a;
+
+	a = __vmalloc(sizeof(*a), GFP_KERNEL | __GFP_NORETRY | __GFP_NOWARN);
+	if (!a)
+		return;
+	list_pages(a->pages, ARRAY_SIZE(a->pages), a->buf);
+	a->block = 0;
+	a->n = 0;
+	f->ahead = a;
+}
+
+static void end_scan(struct paxos_file *f)
+{
+	kvfree_sensitive(f->ahead, sizeof(*f->ahead));
+	f->ahead = NULL;
+}
+
+/* Returns the contents of the blocks, or NULL if a short read has to get them. */
+static const u8 *read_ahead(struct paxos_file *f, u64 block, u32 n)
+{
+	struct paxos_read_ahead *a = f->ahead;
+
+	if (block < a->block || block + n > a->block + a->n) {
+		a->block = block;
+		a->n = clamp_t(u64, f->disk.blocks - block, n, AHEAD_BYTES / PAXOS_JOURNAL_BLOCK);
+		/* The bad block may be one that the journal does not need. */
+		if (disk_transfer(f, ITER_DEST, a->buf, a->pages, block, a->n)) {
+			end_scan(f);
+			return NULL;
+		}
+	}
+	return a->buf + (block - a->block) * PAXOS_JOURNAL_BLOCK;
+}
+
 static int disk_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes)
 {
-	const struct paxos_file *f = container_of(disk, struct paxos_file, disk);
+	struct paxos_file *f = container_of(disk, struct paxos_file, disk);
 
+	if (READ_ONCE(*f->cancel))
+		return -ENODEV;
+	*bytes = f->ahead ? read_ahead(f, block, n) : NULL;
+	if (*bytes)
+		return 0;
 	*bytes = f->buf;
-	return READ_ONCE(*f->cancel) ? -ENODEV : disk_transfer(disk, ITER_DEST, block, n);
+	return disk_transfer(f, ITER_DEST, f->buf, f->pages, block, n);
 }
 
 static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
@@ -73,7 +150,9 @@ static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 	if (S_ISREG(inode->i_mode) &&
 	    (!inode->i_nlink || i_size_read(inode) < disk->blocks * PAXOS_JOURNAL_BLOCK))
 		return -ESTALE;
-	err = disk_transfer(disk, ITER_SOURCE, block, n);
+	if (f->ahead)
+		end_scan(f);
+	err = disk_transfer(f, ITER_SOURCE, f->buf, f->pages, block, n);
 	if (S_ISREG(inode->i_mode)) {
 		f->written = true;
 		queue_delayed_work(touch_queue, &f->touch, TOUCH_DELAY);
@@ -196,7 +275,7 @@ static int check_file(const struct file *file, struct netlink_ext_ack *extack)
  */
 int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack)
 {
-	int i, err;
+	int err;
 
 	f->file = fget(fd);
 	if (!f->file) {
@@ -209,10 +288,7 @@ int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack
 	f->buf = __vmalloc(PAXOS_BATCH_BYTES, GFP_KERNEL_ACCOUNT | __GFP_NOWARN);
 	if (!f->buf)
 		return -ENOMEM;
-	for (i = 0; i < ARRAY_SIZE(f->pages); i++) {
-		f->pages[i].bv_page = vmalloc_to_page(f->buf + i * PAGE_SIZE);
-		f->pages[i].bv_len = PAGE_SIZE;
-	}
+	list_pages(f->pages, ARRAY_SIZE(f->pages), f->buf);
 	INIT_DELAYED_WORK(&f->touch, touch_work);
 	spin_lock(&f->file->f_lock);
 	f->file->f_mode |= FMODE_NOCMTIME;
@@ -238,6 +314,7 @@ void paxos_disk_close(struct paxos_file *f)
 		if (touch_last(f))
 			touch_now(f);
 	}
+	end_scan(f);
 	kvfree_sensitive(f->buf, PAXOS_BATCH_BYTES);
 	if (f->file)
 		fput(f->file);

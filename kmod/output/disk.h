@@ -20,6 +20,7 @@ struct netlink_ext_ack;
  * @written: the journal is a regular file, and has been written
  * @cancel: points to &paxos_group.dead; if that flag is set, every read fails. Without this check,
  *	a deleted group could go on reading a long journal for minutes.
+ * @ahead: buffer for long reads, NULL = none
  * @buf: buffer of PAXOS_BATCH_BYTES bytes for reads and writes
  * @pages: the pages of @buf
  */
@@ -30,11 +31,13 @@ struct paxos_file {
 	time64_t latest;
 	bool written;
 	const bool *cancel;
+	struct paxos_read_ahead *ahead;
 	u8 *buf;
 	struct bio_vec pages[DIV_ROUND_UP(PAXOS_BATCH_BYTES, PAGE_SIZE)];
 };
 
 int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack);
+void paxos_disk_begin_scan(struct paxos_file *f);
 void paxos_disk_close(struct paxos_file *f);
 int paxos_disk_init(void);
 void paxos_disk_uninit(void);
