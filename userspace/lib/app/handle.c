@@ -439,8 +439,7 @@ static void log_listen(struct paxosnl_log *log, struct failure *f)
 	rc = nl_open_like(log->nl, &events);
 	if (rc)
 		return failure_set(f, PAXOSNL_FAILED, -rc, "%s", strerror(-rc));
-	rc = paxosnl_subscribe(events, PAXOS_MCGRP_DECIDED) ? :
-	     paxosnl_subscribe(events, PAXOS_MCGRP_EVENTS);
+	rc = nl_subscribe_group(events, log->group, true);
 	if (!rc && log_watch_fd(log, paxosnl_fd(events)))
 		rc = nl_error(events, -errno, NULL);
 	if (rc) {

@@ -446,7 +446,7 @@ int paxosnl_candidate_open(struct paxosnl_candidate **cp, const char *group,
 		return rc;
 	}
 	*cp = c;
-	rc = paxosnl_subscribe(c->events, PAXOS_MCGRP_EVENTS);
+	rc = nl_subscribe_group(c->events, c->group, false);
 	if (rc)
 		return candidate_fail(c, c->events, rc);
 	rc = candidate_allocate(c, priority);

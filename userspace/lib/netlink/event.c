@@ -291,6 +291,17 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp)
 	return nl_error(nl, -ENOENT, "no such multicast group");
 }
 
+/* Subscribe to the events of @group, with @decided also to its entries. Others may still come. */
+int nl_subscribe_group(struct paxosnl *nl, const char *group, bool decided)
+{
+	const int rc = (decided ? paxosnl_subscribe(nl, PAXOS_MCGRP_DECIDED) : 0) ? :
+		       paxosnl_subscribe(nl, PAXOS_MCGRP_EVENTS);
+
+	if (!rc && nl_mode(nl)->select_group)
+		nl_mode(nl)->select_group(nl, group);
+	return rc;
+}
+
 /*
  * When the socket's queue overflows, the kernel drops all further events until the queue is empty.
  * The kernel reports the loss a single time. So this function first delivers all events left in

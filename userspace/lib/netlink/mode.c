@@ -19,6 +19,7 @@ static int kernel_open_like(struct paxosnl *nl, struct paxosnl **copy)
 const struct mode kernel_mode = {
 	.read = kernel_read,
 	.subscribe = kernel_subscribe,
+	.select_group = kernel_select_group,
 	.patience = NL_REPLY_TIMEOUT,
 	.open_like = kernel_open_like,
 	.open_channel = channel_request,

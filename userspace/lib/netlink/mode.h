@@ -19,6 +19,7 @@ enum mode_id {
  * struct mode - how a handle reaches its node
  * @read: read one datagram into &paxosnl.buffer, like recv(); NULL = the handle has no socket
  * @subscribe: receive the events of the multicast group with this id; needs @read
+ * @select_group: leave out the multicast events of other groups; NULL = the mode cannot
  * @patience: longest wait for a reply in ms; needs @read
  * @refuse: without @read, store the reason why a netlink request fails, and return the error
  * @open_like: open a second handle to the same node
@@ -32,6 +33,7 @@ enum mode_id {
 struct mode {
 	ssize_t (*read)(struct paxosnl *nl, int flags);
 	int (*subscribe)(struct paxosnl *nl, uint32_t id);
+	void (*select_group)(struct paxosnl *nl, const char *group);
 	unsigned int patience;
 	int (*refuse)(struct paxosnl *nl);
 	int (*open_like)(struct paxosnl *nl, struct paxosnl **copy);

@@ -9,6 +9,7 @@
 
 #include "driver/reader.h"
 #include "log.h"
+#include "netlink/nl.h"
 
 /* Read the log in parts, so that a signal takes effect between two of them. */
 #define FOLLOW_CHUNK	1024u
@@ -360,8 +361,7 @@ static int follow_listen(struct follow *follow, struct paxosnl **events)
 	rc = paxosnl_open(events);
 	if (rc)
 		return fail_open(rc);
-	if (paxosnl_subscribe(*events, PAXOS_MCGRP_DECIDED) ||
-	    paxosnl_subscribe(*events, PAXOS_MCGRP_EVENTS))
+	if (nl_subscribe_group(*events, follow->group, true))
 		return fail_kernel(*events, "log of \"%s\"", follow->group);
 	return EXIT_DONE;
 }
