@@ -92,6 +92,8 @@ struct paxos_submission {
  * @probes: that value has yet to be repeated
  * @after: this node sends no value until its decided prefix has reached this instance, because the
  *	previous leader may have decided some of the values already
+ * @inherited: the leader probably found the instances below this one open, 0 = it has decided them
+ * @decided_ns: time when the decided prefix last rose
  * @full: the leader has no room now
  * @held: @next_to_send waits until earlier values are decided, or until a flow has room
  * @repairs: some submission may be marked as lost
@@ -121,6 +123,8 @@ struct paxos_submissions {
 	struct paxos_vid fetched;
 	bool probes;
 	u64 after;
+	u64 inherited;
+	u64 decided_ns;
 	bool full;
 	bool held;
 	bool repairs;
