@@ -18,7 +18,7 @@ all: $(programs) $(O)/enter $(O)/flushing-shared $(O)/reach.so $(O)/slow-source.
 	cp $^ $(BIN)/
 
 $(programs): %: %.o $(library)
-	gcc -o $@ $^ -lmnl -lsodium
+	gcc -o $@ $^ -lmnl -lsodium -pthread
 
 $(O)/enter: $(O)/enter.o
 	gcc -static -o $@ $^

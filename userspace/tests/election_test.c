@@ -328,6 +328,41 @@ static void other_candidate_leaves_time_for_the_successor(void)
 	}
 }
 
+/* The leader, node 2, prepares again after a change. Returns the back-off of node 1. */
+static uint64_t back_off_after_a_change(bool voted)
+{
+	begin(10);
+	if (!voted)
+		step((struct election_event){ .type = ELECTION_GROUP });
+	leader(BALLOT(1, 2));
+	step((struct election_event){ .type = ELECTION_LEADER, .successor = 2 });
+	group(0);
+	member(2, true, 0, 0);
+	member(3, true, 0, 0);
+	check(e.phase == ELECTION_WAITING);
+	return election_wake(&e) - now;
+}
+
+static void old_and_new_voters_wait_for_a_leader_that_stays(void)
+{
+	check(back_off_after_a_change(true) >= 50 * MS);
+	check(back_off_after_a_change(false) >= 50 * MS);
+}
+
+static void voters_that_switch_late_do_not_end_phase_1(void)
+{
+	uint32_t node;
+
+	prepares();
+	for (node = 2; node <= 3; node++)
+		step((struct election_event){
+			.type = ELECTION_REFUSED,
+			.refused = { .ballot = e.ballot, .node = node,
+				     .refusal = PAXOS_REFUSAL_MEMBERSHIP },
+		});
+	check(e.phase == ELECTION_PREPARING && e.ballot == BALLOT(2, 1));
+}
+
 /* The leader @lost falls silent. The voters are 1 to 5. Returns the back-off of node 1. */
 static uint64_t first_back_off(uint32_t lost, unsigned int priority, uint64_t seed)
 {
@@ -972,6 +1007,8 @@ int main(void)
 	run(round_trip_widens_each_step_of_priority);
 	run(successor_prepares_at_once_unless_its_priority_is_low);
 	run(other_candidate_leaves_time_for_the_successor);
+	run(old_and_new_voters_wait_for_a_leader_that_stays);
+	run(voters_that_switch_late_do_not_end_phase_1);
 	run(next_voter_goes_first_and_the_others_soon);
 	run(priority_wins_over_rank);
 	run(second_attempt_of_the_next_voter_is_random);

@@ -463,6 +463,7 @@ void paxos_change_end_ballots(struct paxos_core *core, u8 why, u8 refusal, struc
  */
 void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
 {
+	const u8 leader = (u8)paxos_ballot_node(core->leader.ballot);
 	const struct paxos_membership before = core->membership;
 	const struct paxos_membership *m = &core->membership;
 
@@ -484,10 +485,11 @@ void paxos_change_switch(struct paxos_core *core, struct paxos_outbox *ob)
 		core->state = PAXOS_STATE_LEARNING;
 		core->config.role = PAXOS_ROLE_LEARNER;
 	}
+	/* A leader that remains a voter prepares again at once, so the other candidates wait. */
+	paxos_follow_none(core, paxos_membership_index(m, leader) < 0 ? 0 : leader, ob);
 	paxos_outbox_note(ob, PAXOS_NOTE_STATE);
 	core->peers_changed = true;
 	core->warned_dead = false;
-	paxos_follow_none(core, 0, ob);
 	paxos_quiesce_member_changed(core);
 }
 

@@ -55,6 +55,9 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 	bool votes = paxos_membership_names(&core->membership, from, header->incarnation);
 
 	paxos_claim_hello(core, from, msg->hello.highest, ob);
+	/* A leader that has stopped sends no more values, and its last messages may be lost. */
+	if (from == paxos_ballot_node(core->leader.ballot) && !msg->hello.follows)
+		core->leader.fed_until = 0;
 	paxos_learner_prefix_seen(core, from, msg->hello.prefix);
 	core->highest_named = max(core->highest_named, msg->hello.prefix + msg->hello.above);
 	compare_hash(core, from, msg, ob);
@@ -269,6 +272,22 @@ static bool needs_answers(struct paxos_core *core)
 	return false;
 }
 
+/* A learner reports to the voters, and to the members that may depend on it as their relay. */
+static u64 report_receivers(const struct paxos_core *core)
+{
+	const u64 voters = core->membership.options.voters;
+	u64 nodes, to = core->members & voters;
+
+	for (nodes = core->members & ~voters; nodes; nodes &= nodes - 1) {
+		const struct paxos_peer *peer = &core->peer[__ffs64(nodes)];
+
+		if (paxos_core_hears(core, peer) &&
+		    (peer->follows != core->leader.ballot || !(peer->hears & voters)))
+			to |= nodes & -nodes;
+	}
+	return to;
+}
+
 /**
  * paxos_bootstrap_tick - send HELLO every second, and sooner after a change
  * @core: the group
@@ -292,6 +311,10 @@ void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 		out = paxos_core_send_hello(core, core->members, needs_answers(core), ob);
 		if (out && out->msg.hello.nonce)
 			paxos_flow_asked(core, out->to);
+		core->report_at = U64_MAX;
+	} else if (core->now >= core->report_at) {
+		paxos_core_send_hello(core, report_receivers(core), false, ob);
+		core->report_at = U64_MAX;
 	}
 	if (core->state == PAXOS_STATE_ADOPTED && core->now >= core->init_at) {
 		core->init_at = core->now + PAXOS_INIT_MS;
@@ -307,7 +330,7 @@ void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
  */
 u64 paxos_bootstrap_deadline(const struct paxos_core *core)
 {
-	if (core->state == PAXOS_STATE_ADOPTED)
-		return min(core->hello_at, core->init_at);
-	return core->hello_at;
+	const u64 deadline = min(core->hello_at, core->report_at);
+
+	return core->state == PAXOS_STATE_ADOPTED ? min(deadline, core->init_at) : deadline;
 }

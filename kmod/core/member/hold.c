@@ -165,7 +165,7 @@ void paxos_hold_report(struct paxos_core *core, struct paxos_outbox *ob)
 		out->size += sizeof(core->batch);
 	}
 	paxos_core_send_hello(core, untold, false, ob);
-	core->hello_at = min(core->hello_at, core->now + PAXOS_HELLO_SOON_MS);
+	paxos_core_report(core, PAXOS_HELLO_SOON_MS);
 }
 
 /**

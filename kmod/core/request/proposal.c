@@ -754,6 +754,18 @@ static void proposal_outbid(struct paxos_core *core, struct paxos_proposal *p, u
  * Send PREPARE again to voters whose promise is not complete. If there is a quorum already, ask
  * only this node's own acceptor.
  */
+/* A voter has just switched to this node's membership, so it may have refused a PREPARE. */
+void paxos_proposal_prepare_at(struct paxos_core *core, u8 voter, struct paxos_outbox *ob)
+{
+	const int i = paxos_membership_index(&core->membership, voter);
+	const struct paxos_proposal *p;
+
+	for (p = core->proposals; p && i >= 0; p = p->next)
+		if (p->phase == PAXOS_PHASE_PREPARING && !p->waits &&
+		    !(p->whole & paxos_node_bit(voter)))
+			send_prepare(p, p->page[i], paxos_node_bit(voter), ob);
+}
+
 static void prepare_again(struct paxos_core *core, struct paxos_proposal *p,
 			  struct paxos_outbox *ob)
 {

@@ -32,6 +32,7 @@ bool paxos_proposal_wants(const struct paxos_core *core, u64 instance,
 			  const struct paxos_vid *id);
 struct paxos_value *paxos_proposal_value(const struct paxos_core *core, u64 instance,
 					 const struct paxos_vid *id);
+void paxos_proposal_prepare_at(struct paxos_core *core, u8 voter, struct paxos_outbox *ob);
 void paxos_proposal_tick(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_proposal_deadline(const struct paxos_core *core);
 

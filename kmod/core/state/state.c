@@ -37,6 +37,7 @@ void paxos_core_init(struct paxos_core *core, const struct paxos_config *config,
 	core->volatile_store = volatile_store;
 	core->now = now;
 	core->hello_at = now;
+	core->report_at = U64_MAX;
 	core->nonce = first_nonce(config);
 	core->features_nonce = core->nonce;
 	paxos_log_init(&core->log, pool, dir, dir_size);

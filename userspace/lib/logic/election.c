@@ -291,10 +291,13 @@ static void election_back_off(struct election *e, uint64_t now, uint64_t least)
 	/* A first attempt stays within one step of priority, so that priorities still win. */
 	if (e->turn == ELECTION_FIRST) {
 		spread = 1;
-	} else if (e->turn == ELECTION_LATER) {
+	} else if (e->turn != ELECTION_ANY_TURN) {
 		spread = election_spacing(e) / 2;
-		least += spread;
+		/* The first candidate's PREPARE waits for its own promise to be durable. */
+		least += spread + election_disk_time(e);
 	}
+	if (e->turn == ELECTION_LAST)
+		least += 2 * election_spacing(e);
 	e->turn = ELECTION_ANY_TURN;
 	election_enter_phase(e, now, ELECTION_WAITING);
 	e->wake = now + least + election_random(e) % spread +
@@ -444,10 +447,16 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 				   uint32_t successor, struct election_outbox *out)
 {
 	const uint32_t last = rule_node(e->leader);
+	const bool stays = successor && successor == last;
 
 	e->leader = ballot;
 	e->highest = max_u64(e->highest, ballot);
 	switch (e->phase) {
+	case ELECTION_IDLE:
+		/* The change that has ended this leadership may make this node a voter. */
+		if (stays)
+			e->turn = ELECTION_LAST;
+		break;
 	case ELECTION_FOLLOWING:
 		if (ballot)
 			break;
@@ -465,6 +474,8 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 		}
 		e->turn = !successor && e->priority == ELECTION_PRIORITY_MAX &&
 			  election_is_next(e, last) ? ELECTION_FIRST : ELECTION_LATER;
+		if (stays)
+			e->turn = ELECTION_LAST;
 		/* With a lower priority, the successor still comes first among its equals. */
 		if (successor && successor == e->group.node)
 			e->turn = ELECTION_FIRST;
@@ -705,6 +716,9 @@ static void election_handle_refusal(struct election *e, uint64_t now,
 		election_begin(e, now, out);
 		return;
 	}
+	/* That voter or this node is about to switch, and the kernel repeats the PREPARE. */
+	if (refused->refusal == PAXOS_REFUSAL_MEMBERSHIP)
+		return;
 	e->peers[refused->node - 1].refused = true;
 	for (i = 0; i < PAXOS_NODE_MAX; i++) {
 		bool voter = e->peers[i].voter || i + 1 == e->group.node;

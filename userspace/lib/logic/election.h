@@ -207,11 +207,14 @@ enum election_phase {
  * @ELECTION_ANY_TURN: this is not such an attempt, and the back-off is random
  * @ELECTION_FIRST: this node is next in rank, and does not back off
  * @ELECTION_LATER: the back-off leaves time for another node
+ * @ELECTION_LAST: the leader prepares again after a change of the voters. The back-off leaves time
+ *	for a repeated PREPARE, because this node may have refused the first one.
  */
 enum election_turn {
 	ELECTION_ANY_TURN,
 	ELECTION_FIRST,
 	ELECTION_LATER,
+	ELECTION_LAST,
 };
 
 /**
