@@ -117,11 +117,12 @@ static void build_clients(struct sim *sim)
 
 /*
  * Called if the receiver of a datagram is paused. Queue the datagram again for the time when the
- * pause ends. Lose half of such datagrams, because the buffers of a real host are limited.
+ * pause ends. Lose half of such datagrams, because the buffers of a real host are limited. They are
+ * enough for the short stalls in the scenes of latency.
  */
 static void postpone(struct sim *sim, struct sim_event *ev, uint64_t until)
 {
-	if (rng_chance(&sim_node(sim, ev->to)->rng, 500))
+	if (!is_timed(sim) && rng_chance(&sim_node(sim, ev->to)->rng, 500))
 		return;
 	ev->at = until;
 	queue_push(sim, *ev);

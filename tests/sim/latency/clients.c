@@ -2,7 +2,9 @@
 /*
  * The writers and readers of a scene of latency. Requests are due at the times of a Poisson
  * process, and their time counts from then on, even if the node takes them later. The load begins
- * before the first measured request, and goes on until the last one has ended.
+ * before the first measured request, and goes on until the last one has ended. In a scene with an
+ * event, the measurement begins when the group must have recovered. Of the requests since the end
+ * of the warm-up, only the slowest is recorded.
  */
 #include <inttypes.h>
 #include <math.h>
@@ -17,14 +19,16 @@
 #define PATIENCE	60000000	/* us in which some measured request must end */
 #define WARM_TRIPS	10		/* the warm-up lasts for so many floors of a write, */
 #define WARM_REQUESTS	30		/* and for so many requests */
+#define BEFORE_EVENT	50000		/* us between the warm-up and the event */
 #define BACKLOG		8192		/* open requests of one program */
 
-enum turn { TURN_BEGIN, TURN_DUE, TURN_RETRY };
+enum turn { TURN_BEGIN, TURN_DUE, TURN_RETRY, TURN_EVENT, TURN_REVERT };
 
 struct request {
 	uint64_t due;
 	uint64_t decided;	/* the highest instance that a client had seen by then */
 	bool measured;
+	bool disturbed;
 };
 
 /* The writer or the reader of one host. Its requests count from 1. */
@@ -40,8 +44,9 @@ static struct request requests[MEASURE_DELIVERY][SIM_NODES][BACKLOG];
 static struct {
 	struct program program[MEASURE_DELIVERY][SIM_NODES];
 	struct rng rng[MEASURE_DELIVERY];
-	uint64_t ballot;
+	uint64_t ballot;	/* of the leader while the requests are measured */
 	uint64_t warm_at;
+	uint64_t recovered_at;	/* 0 = the warm-up has not ended */
 	uint64_t begun;		/* requests so far */
 	uint64_t measured;	/* those of them that are measured */
 	uint64_t awaited;	/* samples that these have yet to give */
@@ -71,8 +76,12 @@ static void plan_request(struct sim *sim, enum measure what, uint64_t after)
 
 	if (!rate)
 		return;
-	if (seat == ANY_SEAT)
-		seat = rng_below(&load.rng[what], seats_up(&sim->plan));
+	if (seat == ANY_SEAT) {
+		const bool skips = event_kills(&sim->plan);
+
+		seat = rng_below(&load.rng[what], seats_up(&sim->plan) - skips);
+		seat += skips && seat >= sim->plan.victim;
+	}
 	after += (uint64_t)(-log(uniform) * 1e6 / (double)rate);
 	wake(sim, after, TURN_DUE, what, node_at_seat(sim, seat));
 }
@@ -93,6 +102,7 @@ void steady_start(struct sim *sim)
 			abort();
 	}
 	repeats_start();
+	events_start();
 	wake(sim, SETTLE, TURN_BEGIN, 0, 0);
 }
 
@@ -110,7 +120,7 @@ static void begin_load(struct sim *sim)
 	sim_note(sim, "node %u has seat 0", sim->bulk.leader);
 	if (plan->down)
 		node_stop(sim, sim_node(sim, node_at_seat(sim, plan->nodes - 1)));
-	if (plan->writer != ANY_SEAT && listener < seats_up(plan))
+	if (!plan->event && plan->writer != ANY_SEAT && listener < seats_up(plan))
 		load.listener = node_at_seat(sim, listener);
 	load.warm_at = sim->now + SETTLE;
 	load.warm_at += WARM_TRIPS * (uint64_t)formula_floor(plan, MEASURE_WRITE);
@@ -120,18 +130,27 @@ static void begin_load(struct sim *sim)
 	}
 }
 
+/* Get a node that is up for the whole scene. */
+static struct sim_node *survivor(struct sim *sim)
+{
+	return sim_node(sim, node_at_seat(sim, sim->plan.event == EVENT_LEADER_DIES));
+}
+
 /* Trim the older half of what all running nodes have. */
 static void trim_logs(struct sim *sim)
 {
-	const uint64_t last = sim_node(sim, sim->bulk.leader)->core.log.trim;
+	const uint64_t last = survivor(sim)->core.log.trim;
 	struct paxos_event trim = { .type = PAXOS_EVENT_TRIM };
-	uint64_t prefix = U64_MAX, seat;
+	uint64_t prefix = event_trim_limit();
+	struct sim_node *node;
 
-	for (seat = 0; seat < seats_up(&sim->plan); seat++)
-		prefix = min(prefix, sim_node(sim, node_at_seat(sim, seat))->core.log.prefix);
+	for (node = sim->node; node < sim->node + sim->n_nodes; node++)
+		if (node->up)
+			prefix = min(prefix, node->core.log.prefix);
 	trim.trim.to = (last + prefix + 1) / 2;
-	for (seat = 0; trim.trim.to > last && seat < seats_up(&sim->plan); seat++)
-		node_step(sim, sim_node(sim, node_at_seat(sim, seat)), &trim);
+	for (node = sim->node; trim.trim.to > last && node < sim->node + sim->n_nodes; node++)
+		if (node->up)
+			node_step(sim, node, &trim);
 }
 
 static bool begin_read(struct sim *sim, uint8_t node, uint64_t sequence)
@@ -153,7 +172,11 @@ static bool begin_read(struct sim *sim, uint8_t node, uint64_t sequence)
 static void hand_in(struct sim *sim, enum measure what, uint8_t node)
 {
 	struct program *p = &load.program[what][node - 1];
+	const uint64_t wake_at = sim_node(sim, node)->wake_at;
 
+	p->retries = wake_at > sim->now;
+	if (p->retries)
+		return wake(sim, wake_at - sim->now, TURN_RETRY, what, node);
 	for (; p->taken < p->due; p->taken++) {
 		if (what == MEASURE_READ)
 			p->retries = !begin_read(sim, node, p->taken + 1);
@@ -164,27 +187,72 @@ static void hand_in(struct sim *sim, enum measure what, uint8_t node)
 	}
 }
 
+static void end_warm_up(struct sim *sim)
+{
+	const struct sim_plan *plan = &sim->plan;
+
+	trim_logs(sim);
+	load.recovered_at = sim->now;
+	if (!plan->event)
+		return;
+	/* The event must not coincide with the trim, nor with a request. */
+	wake(sim, BEFORE_EVENT, TURN_EVENT, 0, 0);
+	load.recovered_at += BEFORE_EVENT + (uint64_t)formula_recovery(plan);
+}
+
+static void begin_event(struct sim *sim)
+{
+	const struct sim_plan *plan = &sim->plan;
+
+	event_begin(sim);
+	if (plan->event == EVENT_FOLLOWER_DIES)
+		wake(sim, AWAY, TURN_REVERT, 0, 0);
+	if (plan->event == EVENT_VOTERS_CHANGE)
+		wake(sim, (uint64_t)formula_recovery(plan) / 2, TURN_REVERT, 0, 0);
+}
+
+static uint64_t present_ballot(struct sim *sim)
+{
+	return sim_node(sim, node_at_seat(sim, sim->latency->leader))->core.leader.ballot;
+}
+
+static void begin_measurement(struct sim *sim)
+{
+	struct latency_result *result = sim->latency;
+
+	sim_note(sim, "the measurement begins");
+	result->begun = sim->now;
+	if (!sim->plan.event)
+		return;
+	result->leader = event_leader_seat(sim);
+	if (result->leader && !formula_elects(&sim->plan))
+		sim_fail(sim, "the event changes the leader");
+	load.ballot = present_ballot(sim);
+}
+
 static void add_request(struct sim *sim, enum measure what, uint8_t node)
 {
-	const struct paxos_pool *pool = &sim_node(sim, sim->bulk.leader)->pool;
+	const struct paxos_pool *pool = &survivor(sim)->pool;
 	const bool warm = ++load.begun > WARM_REQUESTS && sim->now >= load.warm_at;
 	struct program *p = &load.program[what][node - 1];
 	struct request *r = request_of(what, node, ++p->due);
 
 	if (p->due - p->ended > BACKLOG / 2)
 		return sim_fail(sim, "the group does not keep up");
-	*r = (struct request){ sim->now, load.decided, warm && load.measured < sim->plan.requests };
+	if (warm && !load.recovered_at)
+		end_warm_up(sim);
+	else if (pool->used > pool->limit / 2)
+		trim_logs(sim);
+	*r = (struct request){ .due = sim->now, .decided = load.decided };
+	r->disturbed = warm && sim->now < load.recovered_at;
+	r->measured = warm && !r->disturbed && load.measured < sim->plan.requests;
+	load.awaited += r->disturbed;
 	if (r->measured) {
 		load.measured++;
 		load.awaited += 1 + (what == MEASURE_WRITE && load.listener);
 	}
-	if (warm && !sim->latency->begun) {
-		sim_note(sim, "the measurement begins");
-		sim->latency->begun = sim->now;
-		trim_logs(sim);
-	} else if (pool->used > pool->limit / 2) {
-		trim_logs(sim);
-	}
+	if (r->measured && !sim->latency->begun)
+		begin_measurement(sim);
 	if (!p->retries)
 		hand_in(sim, what, node);
 	if (!sim->plan.open)
@@ -197,6 +265,10 @@ void steady_timer(struct sim *sim, const struct sim_event *event)
 		begin_load(sim);
 	else if (event->starts == TURN_DUE)
 		add_request(sim, event->from, event->to);
+	else if (event->starts == TURN_EVENT)
+		begin_event(sim);
+	else if (event->starts == TURN_REVERT)
+		event_revert(sim);
 	else
 		hand_in(sim, event->from, event->to);
 }
@@ -204,14 +276,19 @@ void steady_timer(struct sim *sim, const struct sim_event *event)
 static void take_sample(struct sim *sim, enum measure what, uint8_t node, uint64_t sequence)
 {
 	const struct request *r = request_of(what, node, sequence);
+	const struct sample sample = { r->due, sim->now - r->due, sequence, node };
 	struct latency_result *result = sim->latency;
 
+	if (r->disturbed) {
+		if (sample.took > result->disturbed.took)
+			result->disturbed = sample;
+		load.awaited--;
+	}
 	if (!r->measured)
 		return;
 	if (!load.awaited || result->count[what] == sim->plan.requests)
 		return sim_fail(sim, "a request ends twice");
-	result->sample[what][result->count[what]++] =
-		(struct sample){ r->due, sim->now - r->due, sequence, node };
+	result->sample[what][result->count[what]++] = sample;
 	result->ended = sim->now;
 	load.awaited--;
 }
@@ -236,7 +313,8 @@ static void end_request(struct sim *sim, enum measure what, uint8_t node, uint64
 
 void steady_written(struct sim *sim, const struct sim_node *node, const struct paxos_submission *s)
 {
-	end_request(sim, MEASURE_WRITE, node->id, s->value->id.sequence, s->instance);
+	if (s->value->kind != PAXOS_KIND_MEMBERSHIP)
+		end_request(sim, MEASURE_WRITE, node->id, s->value->id.sequence, s->instance);
 }
 
 void steady_read(struct sim *sim, const struct sim_node *node, const struct paxos_barrier *b)
@@ -271,7 +349,8 @@ bool steady_watch(struct sim *sim)
 		watch_deliveries(sim);
 	if (sim->now > sim->latency->ended + PATIENCE)
 		sim_fail(sim, "the group makes no progress");
-	if (sim->bulk.leader && sim_node(sim, sim->bulk.leader)->core.leader.ballot != load.ballot)
+	if (sim->bulk.leader && (!sim->plan.event || sim->latency->begun) &&
+	    present_ballot(sim) != load.ballot)
 		sim_fail(sim, "the leader changes");
 	return load.measured == sim->plan.requests && !load.awaited;
 }

@@ -7,6 +7,14 @@
  *
  * At half of a path's capacity, 99 % of the requests leave an M/D/1 queue within about four service
  * times, and half of them within one. The factors are twice that, because a loss halves the window.
+ *
+ * An event adds a pause, in which no request may end:
+ *
+ *	worst    <= pause + slow start + the limit for the slowest steady request
+ *	recovery <= 3 worst
+ *
+ * The load takes at most half of the capacity, so the backlog of a pause drains in as long again.
+ * The third part is for the congestion windows.
  */
 #include <math.h>
 
@@ -18,6 +26,10 @@
 #define REPAIR_LEGS	4	/* the datagrams of a repair: probe, answer, repeat, vote */
 #define BAD_LUCK	0.0001	/* chance that a good protocol needs more repairs than it gets */
 #define MOST_REPAIRS	10
+#define HEARTBEAT	10000	/* us, as in node.c */
+#define TIMEOUT		51250	/* us for which a leader may be silent */
+#define FIRST_WINDOW	4	/* datagrams with which a flow begins, at least */
+#define NO_OPS		30	/* datagrams of the no-ops that fill a window */
 
 double formula_datagrams(uint64_t length)
 {
@@ -149,10 +161,84 @@ static double repairs(const struct sim_plan *plan, enum measure what, double sha
 	return n;
 }
 
+static double limit_of_share(const struct sim_plan *plan, enum measure what, double share,
+			     uint32_t count)
+{
+	const bool tail = share < 0.5;
+
+	return 1.05 * formula_floor(plan, what) + (tail ? TICK : 100) + noise(plan, what, tail) +
+	       (tail ? 8 : 2) * transfer(plan, what) +
+	       repairs(plan, what, share, count) * repair(plan);
+}
+
 /* Get the limit for the median of @count requests, or with @tail for their p99. */
 double formula_limit(const struct sim_plan *plan, enum measure what, bool tail, uint32_t count)
 {
-	return 1.05 * formula_floor(plan, what) + (tail ? TICK : 100) + noise(plan, what, tail) +
-	       (tail ? 8 : 2) * transfer(plan, what) +
-	       repairs(plan, what, tail ? 0.01 : 0.5, count) * repair(plan);
+	return limit_of_share(plan, what, tail ? 0.01 : 0.5, count);
+}
+
+/* Get the limit for the slowest of @count requests. */
+double formula_slowest(const struct sim_plan *plan, enum measure what, uint32_t count)
+{
+	return limit_of_share(plan, what, 0, count);
+}
+
+/* May the event bring another leader? A stall may, if lost heartbeats prolong it enough. */
+bool formula_elects(const struct sim_plan *plan)
+{
+	const double silence = (double)(plan->freeze + 2 * plan->jitter) + HEARTBEAT + 2 * TICK;
+
+	if (plan->event == EVENT_HOST_STALLS && !plan->victim)
+		return silence + (plan->loss ? HEARTBEAT * (double)plan->burst : 0) > TIMEOUT;
+	return plan->event == EVENT_LEADER_DIES || plan->event == EVENT_LEADER_RESIGNS;
+}
+
+/* Get the time in which a window that doubles in each round trip carries so many datagrams. */
+static double slow_start(const struct sim_plan *plan, double datagrams)
+{
+	return log2(1 + datagrams / FIRST_WINDOW) * round_trip(plan);
+}
+
+static double pause_of(const struct sim_plan *plan)
+{
+	const double flush = with_spread(plan, (double)max(plan->disk, plan->odd_disk));
+	/* The candidate's promise, those of the others, and the votes in the open instances. */
+	const double election = 2.5 * round_trip(plan) + 3 * 2 * flush + TICK;
+	const double detection = TIMEOUT + 2 * round_trip(plan) + TICK;
+
+	switch (plan->event) {
+	case EVENT_LEADER_DIES:
+		return detection + election;
+	case EVENT_LEADER_RESIGNS:
+		return election;
+	case EVENT_VOTERS_CHANGE:
+		return slow_start(plan, NO_OPS) + 2 * flush + election;
+	case EVENT_FOLLOWER_DIES:
+		return 0;
+	default:
+		return formula_elects(plan) ? detection + election : (double)plan->freeze;
+	}
+}
+
+/* Get the limit for the slowest request during the event, whichever host leads or is down. */
+double formula_worst(const struct sim_plan *plan)
+{
+	const double datagrams = (double)plan->writes * formula_datagrams(plan->length) / 1e6;
+	struct sim_plan worst = *plan;
+
+	worst.writer = 1;
+	worst.writes = max(plan->writes, 1);
+	worst.disk = max(plan->disk, plan->odd_disk);
+	return pause_of(plan) + 2 * slow_start(plan, datagrams * round_trip(plan)) +
+	       formula_slowest(&worst, MEASURE_WRITE, (uint32_t)plan->requests);
+}
+
+/* Get the time from the event until the steady limits hold again. */
+double formula_recovery(const struct sim_plan *plan)
+{
+	const double once = 3 * formula_worst(plan);
+
+	if (plan->event == EVENT_VOTERS_CHANGE)
+		return 2 * once;
+	return plan->event == EVENT_FOLLOWER_DIES ? 2 * AWAY + once : once;
 }

@@ -28,7 +28,7 @@ uint64_t hosts_flush_time(const struct sim *sim, uint8_t node, struct rng *rng)
 	const uint64_t mean = odd ? plan->odd_disk : plan->disk;
 	const uint64_t spread = mean * plan->uneven / 100;
 
-	return rng_between(rng, mean - spread, mean + spread);
+	return event_disk_stall(sim, node) + rng_between(rng, mean - spread, mean + spread);
 }
 
 /*

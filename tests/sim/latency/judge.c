@@ -2,6 +2,7 @@
 /*
  * Runs scenes of latency, and prints a line for each. A scene fails if a median or a p99 exceeds
  * the limit of formula.c or a target from the knobs, or if links without loss carry many repeats.
+ * With an event, its slowest request is judged too, both during the event and after it.
  */
 #include <inttypes.h>
 #include <math.h>
@@ -34,19 +35,46 @@ static int slowest_first(const void *a, const void *b)
 	return (x->took < y->took) - (x->took > y->took);
 }
 
-static void print_slowest(const struct latency_result *result, enum measure what)
+static void print_sample(const char *name, const struct sample *s)
 {
-	const struct sample *s = result->sample[what];
-	uint32_t i;
-
-	for (i = 0; i < min(result->count[what], SLOWEST); i++, s++)
-		printf("# slow %s %" PRIu64 " of node %u: due at %.3f, took %.3f\n", names[what],
-		       s->sequence, s->node, (double)s->due / 1000, (double)s->took / 1000);
+	printf("# slow %s %" PRIu64 " of node %u: due at %.3f, took %.3f\n", name, s->sequence,
+	       s->node, (double)s->due / 1000, (double)s->took / 1000);
 }
 
-static void judge_quantile(const struct sim *sim, enum measure what, bool tail, struct verdict *v)
+static void print_slowest(const struct latency_result *result, enum measure what)
 {
-	const struct sim_plan *plan = &sim->plan;
+	uint32_t i;
+
+	for (i = 0; i < min(result->count[what], SLOWEST); i++)
+		print_sample(names[what], &result->sample[what][i]);
+}
+
+/* Print a time beside its limit. Returns true if it exceeds the limit. */
+static bool exceeds(const char *name, double took, double limit)
+{
+	printf("%s %.2f %s %.2f", name, took / 1000, took > limit ? ">" : "<=", limit / 1000);
+	return took > limit;
+}
+
+static uint64_t seat_after(uint64_t seat, uint64_t leader)
+{
+	return seat == ANY_SEAT ? ANY_SEAT : seat != leader;
+}
+
+/* Get the settings as they are after the event. */
+static struct sim_plan plan_after(const struct sim *sim)
+{
+	struct sim_plan plan = sim->plan;
+
+	plan.writer = seat_after(plan.writer, sim->latency->leader);
+	plan.reader = seat_after(plan.reader, sim->latency->leader);
+	plan.down += plan.event == EVENT_LEADER_DIES;
+	return plan;
+}
+
+static void judge_quantile(const struct sim *sim, const struct sim_plan *plan, enum measure what,
+			   bool tail, struct verdict *v)
+{
 	const uint32_t count = sim->latency->count[what];
 	const double took = (double)sim->latency->sample[what][count / (tail ? 100 : 2)].took;
 	const uint64_t target = tail ? plan->p99 : plan->median;
@@ -54,10 +82,29 @@ static void judge_quantile(const struct sim *sim, enum measure what, bool tail, 
 
 	if (target && what == plan->aim)
 		limit = fmin(limit, (double)target);
-	printf(", %s %.2f %s %.2f", tail ? "p99" : "median", took / 1000, took > limit ? ">" : "<=",
-	       limit / 1000);
-	if (took > limit)
+	if (exceeds(tail ? ", p99" : ", median", took, limit))
 		blame(v, names[what], tail ? "-p99" : "-median");
+}
+
+/* An event must leave nothing behind that delays even a single request. */
+static void judge_slowest(const struct sim *sim, const struct sim_plan *plan, enum measure what,
+			  struct verdict *v)
+{
+	const struct latency_result *result = sim->latency;
+
+	if (exceeds(", slowest", (double)result->sample[what][0].took,
+		    formula_slowest(plan, what, result->count[what])))
+		blame(v, names[what], "-slowest");
+}
+
+static void judge_event(const struct sim *sim, struct verdict *v)
+{
+	const struct sim_plan *plan = &sim->plan;
+	const double target = plan->worst ? (double)plan->worst : INFINITY;
+	const double limit = fmin(formula_worst(plan), target);
+
+	if (exceeds(" | worst", (double)sim->latency->disturbed.took, limit))
+		blame(v, "worst", "");
 }
 
 static void judge_rate(const struct sim *sim, struct verdict *v)
@@ -92,14 +139,19 @@ static void judge_datagrams(const struct sim *sim, struct verdict *v)
 
 static void judge_figures(const struct sim *sim, struct verdict *v)
 {
+	const struct sim_plan plan = plan_after(sim);
 	enum measure what;
 
+	if (plan.event)
+		judge_event(sim, v);
 	for (what = 0; what < MEASURES; what++) {
 		if (!sim->latency->count[what])
 			continue;
-		printf(" | %s floor %.2f", names[what], formula_floor(&sim->plan, what) / 1000);
-		judge_quantile(sim, what, false, v);
-		judge_quantile(sim, what, true, v);
+		printf(" | %s floor %.2f", names[what], formula_floor(&plan, what) / 1000);
+		judge_quantile(sim, &plan, what, false, v);
+		judge_quantile(sim, &plan, what, true, v);
+		if (plan.event)
+			judge_slowest(sim, &plan, what, v);
 	}
 	if ((sim->plan.median || sim->plan.p99) && !sim->latency->count[sim->plan.aim])
 		blame(v, names[sim->plan.aim], "-missing");
@@ -111,6 +163,10 @@ static void judge_figures(const struct sim *sim, struct verdict *v)
 static void print_kind(const struct sim_plan *plan)
 {
 	printf("[%s, %s, ", plan->delay < FAR ? "near" : "far", plan->loss ? "loss" : "no loss");
+	if (plan->event) {
+		printf("%s]", event_name(plan));
+		return;
+	}
 	if (plan->writes)
 		printf("%s writes%s", plan->length > PAXOS_INLINE_MAX ? "long" : "short",
 		       plan->reads ? " and " : "");
@@ -130,6 +186,8 @@ static bool judge_scene(const struct sim_order *order, enum sim_trace trace)
 		if (trace)
 			print_slowest(result, what);
 	}
+	if (trace && sim->plan.event)
+		print_sample("request in the event", &result->disturbed);
 	printf("%" PRIu64 " ", order->seed);
 	print_kind(&sim->plan);
 	settings_print(&sim->plan);

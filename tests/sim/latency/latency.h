@@ -10,6 +10,19 @@
 
 #define ANY_SEAT	SIM_NODES	/* each request begins at a random host */
 
+#define AWAY		200000		/* us between the death of a follower and its return */
+
+/* The values of the knob "event". */
+enum event {
+	EVENT_NONE,
+	EVENT_LEADER_DIES,
+	EVENT_LEADER_RESIGNS,
+	EVENT_FOLLOWER_DIES,	/* and returns */
+	EVENT_VOTERS_CHANGE,	/* a follower becomes a learner, and a voter again */
+	EVENT_HOST_STALLS,
+	EVENT_DISK_STALLS,
+};
+
 enum measure {
 	MEASURE_WRITE,		/* until the writer's node reports the instance */
 	MEASURE_READ,		/* until the barrier ends */
@@ -28,6 +41,8 @@ struct sample {
  * struct latency_result - what a scene has measured after its warm-up
  * @sample: the requests that have ended; the caller of sim_run() frees them
  * @count: their number
+ * @disturbed: the slowest request from the warm-up until the group must have recovered
+ * @leader: seat of the leader after the event
  * @begun: time when the first measured request was due, 0 = not yet
  * @ended: time when the last one ended
  * @sent: datagrams to hosts that are up, by type
@@ -36,6 +51,8 @@ struct sample {
 struct latency_result {
 	struct sample *sample[MEASURES];
 	uint32_t count[MEASURES];
+	struct sample disturbed;
+	uint64_t leader;
 	uint64_t begun;
 	uint64_t ended;
 	uint32_t sent[PAXOS_WIRE_LIVENESS + 1];
@@ -52,6 +69,11 @@ static inline uint64_t seats_up(const struct sim_plan *plan)
 	return plan->nodes - plan->down;
 }
 
+static inline bool event_kills(const struct sim_plan *plan)
+{
+	return plan->event == EVENT_LEADER_DIES || plan->event == EVENT_FOLLOWER_DIES;
+}
+
 static inline uint8_t node_at_seat(const struct sim *sim, uint64_t seat)
 {
 	return (uint8_t)((sim->bulk.leader - 1 + seat) % sim->n_nodes + 1);
@@ -64,6 +86,15 @@ void steady_written(struct sim *sim, const struct sim_node *node, const struct p
 void steady_read(struct sim *sim, const struct sim_node *node, const struct paxos_barrier *b);
 bool steady_proposed(const struct sim *sim, uint64_t id, uint64_t sequence);
 bool steady_watch(struct sim *sim);
+
+/* events.c */
+const char *event_name(const struct sim_plan *plan);
+void events_start(void);
+void event_begin(struct sim *sim);
+void event_revert(struct sim *sim);
+uint64_t event_trim_limit(void);
+uint64_t event_disk_stall(const struct sim *sim, uint8_t node);
+uint64_t event_leader_seat(struct sim *sim);
 
 /* hosts.c */
 uint64_t hosts_tick_time(struct sim *sim, struct sim_node *node, uint64_t deadline);
@@ -79,6 +110,10 @@ double formula_datagrams(uint64_t length);
 double formula_window(uint64_t loss);
 double formula_floor(const struct sim_plan *plan, enum measure what);
 double formula_limit(const struct sim_plan *plan, enum measure what, bool tail, uint32_t count);
+double formula_slowest(const struct sim_plan *plan, enum measure what, uint32_t count);
+bool formula_elects(const struct sim_plan *plan);
+double formula_worst(const struct sim_plan *plan);
+double formula_recovery(const struct sim_plan *plan);
 
 /* settings.c */
 bool settings_draw(struct sim_order *order, struct sim_plan *plan);

@@ -19,7 +19,7 @@ static const struct setting {
 	{ KNOB_loss, 0 }, { KNOB_burst, 1 }, { KNOB_disk, 1 }, { KNOB_uneven, 0 },
 	{ KNOB_odd_disk, 0 }, { KNOB_odd_seat, 0 }, { KNOB_length, 64 }, { KNOB_writes, 0 },
 	{ KNOB_writer, 1 }, { KNOB_reads, 0 }, { KNOB_reader, 1 }, { KNOB_open, 0 },
-	{ KNOB_requests, 4000 },
+	{ KNOB_requests, 4000 }, { KNOB_event, 0 }, { KNOB_victim, 0 }, { KNOB_freeze, 0 },
 };
 
 /* A group as "cluster join" makes it. All knobs that this file does not name are 0. */
@@ -53,13 +53,32 @@ static uint64_t pick(struct sim_order *order, enum sim_knob knob, uint32_t perce
 	return prefer(order, knob, (uint64_t)lround(draw_scale(&rng, low, high)));
 }
 
+static void draw_event(struct sim_order *order)
+{
+	struct rng rng = rng_named(order->seed, STREAM_PLAN, "event");
+	const uint64_t drawn = rng_between(&rng, 1, EVENT_DISK_STALLS);
+	const uint64_t event = prefer(order, KNOB_event, rng_chance(&rng, 500) ? drawn : 0);
+	const bool stalls = event == EVENT_HOST_STALLS || event == EVENT_DISK_STALLS;
+
+	if (event == EVENT_FOLLOWER_DIES || event == EVENT_VOTERS_CHANGE)
+		prefer(order, KNOB_victim, 2);
+	prefer(order, KNOB_victim, stalls ? rng_below(&rng, 2) : 0);
+	pick(order, KNOB_freeze, stalls ? 100 : 0, 1000, 40000, 0);
+}
+
+/* Does the event leave the group all its voters? Otherwise no further one may be down. */
+static bool spares_voters(const struct sim_order *order)
+{
+	return !order->value[KNOB_event] || order->value[KNOB_event] >= EVENT_HOST_STALLS;
+}
+
 static void draw_hosts(struct sim_order *order)
 {
 	const double delay = (double)pick(order, KNOB_delay, 100, 50, 25000, 0);
 	const double disk = (double)pick(order, KNOB_disk, 70, 50, 10000, 1);
 
 	pick(order, KNOB_nodes, 35, 5, 5, 3);
-	pick(order, KNOB_down, 25, 1, 1, 0);
+	pick(order, KNOB_down, spares_voters(order) ? 25 : 0, 1, 1, 0);
 	pick(order, KNOB_jitter, 30, delay / 50, delay / 5, 0);
 	pick(order, KNOB_burst, pick(order, KNOB_loss, 60, 1, 10, 0) ? 30 : 0, 2, 8, 1);
 	pick(order, KNOB_uneven, disk > 1 ? 30 : 0, 10, 90, 0);
@@ -72,8 +91,12 @@ static uint64_t draw_seat(const struct sim_order *order, struct rng *rng)
 	const uint64_t followers = order->value[KNOB_nodes] - order->value[KNOB_down] - 1;
 	const uint64_t follower = rng_between(rng, 1, followers);
 	const uint64_t seats[] = { 0, follower, follower, ANY_SEAT };
+	const uint64_t seat = seats[rng_below(rng, ARRAY_SIZE(seats))];
+	const uint64_t event = order->value[KNOB_event];
 
-	return seats[rng_below(rng, ARRAY_SIZE(seats))];
+	if (event != EVENT_LEADER_DIES && event != EVENT_FOLLOWER_DIES)
+		return seat;
+	return seat == order->value[KNOB_victim] ? ANY_SEAT : seat;
 }
 
 /* The clients use between a tenth and a half of the datagrams that TCP could carry. */
@@ -110,6 +133,10 @@ static const char *find_mistake(const struct sim_plan *plan)
 	if ((plan->writer != ANY_SEAT && plan->writer >= seats_up(plan)) ||
 	    (plan->reader != ANY_SEAT && plan->reader >= seats_up(plan)))
 		return "its writer and its reader at hosts that are up";
+	if (plan->event && plan->victim >= seats_up(plan))
+		return "a victim that is up";
+	if (event_kills(plan) && (plan->writer == plan->victim || plan->reader == plan->victim))
+		return "its writer and its reader at hosts that do not die";
 	return NULL;
 }
 
@@ -124,6 +151,7 @@ bool settings_draw(struct sim_order *order, struct sim_plan *plan)
 		prefer(order, plain[i].knob, plain[i].value);
 	for (i = 0; i < ARRAY_SIZE(joined); i++)
 		prefer(order, joined[i].knob, joined[i].value);
+	draw_event(order);
 	draw_hosts(order);
 	draw_clients(order);
 	for (i = 0; i < SIM_KNOB_COUNT; i++)
