@@ -24,12 +24,14 @@
  * @ob: the outbox
  *
  * During the next second, each answer causes a note for programs, even if the member reports
- * nothing new. An answer also shows that datagrams pass in both directions.
+ * nothing new. An answer also shows that datagrams pass in both directions, and measures the path
+ * to a member that may soon lead.
  */
 void paxos_bootstrap_ask_members(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	core->asked_at = core->now;
-	paxos_core_send_hello(core, paxos_core_members(core), true, ob);
+	if (paxos_core_send_hello(core, core->members, true, ob))
+		paxos_flow_asked(core, core->members);
 }
 
 /*
@@ -266,7 +268,8 @@ static bool needs_answers(struct paxos_core *core)
 	for (members = core->members; members; members &= members - 1) {
 		const struct paxos_peer *peer = &core->peer[__ffs64(members)];
 
-		if (!peer->heard || paxos_rtt_is_doubtful(core, &peer->flow.rtt))
+		if (!peer->heard ||
+		    (paxos_core_hears(core, peer) && paxos_rtt_is_doubtful(core, &peer->flow.rtt)))
 			return true;
 	}
 	return false;

@@ -59,9 +59,11 @@ static bool is_stale(const struct paxos_core *core, const struct paxos_rtt *rtt)
 	return paxos_elapsed(core, rtt->sampled_at) >= STALE_MS;
 }
 
-/* Did the last samples include a queue or a stall? Without a new one, the timeouts stay long. */
+/* Is there no sample, or did the last ones include a queue or a stall? Then measure again. */
 bool paxos_rtt_is_doubtful(const struct paxos_core *core, const struct paxos_rtt *rtt)
 {
+	if (!rtt->sampled)
+		return true;
 	return rtt->smoothed.mean + rtt->smoothed.spread > 2000U * rtt->min + DOUBTFUL_US &&
 	       is_stale(core, rtt);
 }
