@@ -11,6 +11,7 @@
 #include "watch.h"
 
 #define WATCH_RETRY	1000000	/* microseconds until the next attempt to open a watch */
+#define RESTART_RETRY	20000	/* the same if the group is stopped, or reads its journal */
 #define TURN_ENTRIES	1024	/* as many as a reader takes in one step */
 
 /**
@@ -39,6 +40,14 @@ struct watch {
 	uint64_t entries[4 * PAXOS_VALUE_MAX / sizeof(uint64_t)];
 };
 
+/* Reads through the service wait for the watch. EINVAL means a module without such channels. */
+static uint64_t next_attempt(int error)
+{
+	if (error == -EINVAL)
+		return UINT64_MAX;
+	return nl_now() + (error == -ENOENT || error == -ENOMEDIUM ? RESTART_RETRY : WATCH_RETRY);
+}
+
 /*
  * Open a watch, unless the last attempt has failed a moment ago. @id is the group's id, which only
  * a handle without a socket must give.
@@ -52,8 +61,7 @@ int watch_open(struct paxosnl *nl, const char *name, uint32_t id)
 		return -EAGAIN;
 	rc = paxosnl_channel_open_rights(nl, name, PAXOS_CHANNEL_MAY_READ, &channel);
 	if (rc) {
-		/* EINVAL means that the module has no channels that read. */
-		nl->watch_at = rc == -EINVAL ? UINT64_MAX : nl_now() + WATCH_RETRY;
+		nl->watch_at = next_attempt(rc);
 		return rc;
 	}
 	nl->watch = calloc(1, sizeof(*nl->watch));
