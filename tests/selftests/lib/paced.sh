@@ -17,7 +17,7 @@ paced_begin() {
 	chmod 755 .
 	network "${@:2}"
 	load
-	modprobe null_blk nr_devices=$# gb=2 memory_backed=1 irqmode=2 completion_nsec=$(($1 * 1000))
+	modprobe null_blk nr_devices=$# gb=2 memory_backed=1 irqmode=2 completion_nsec="${1}000"
 	for i in "${@:2}"; do
 		mkfs.ext4 -q -b 4096 -N 512 -E lazy_journal_init "/dev/nullb$i"
 		mount -m -o noinit_itable "/dev/nullb$i" "$work/disk/$i"
@@ -31,12 +31,22 @@ paced_end() {
 	finish
 }
 
+# unplug HOST: it neither sends nor receives, and nothing tells it so
+unplug() {
+	ip -n br link set "p$1" nomaster
+}
+
+plug() {
+	printf 'link set p%s master br0\n' "$@" | ip -n br -batch -
+}
+
 # found_trio DELAY: start a new group on the hosts 1 to 3, and set the roles
 found_trio() {
 	local i
 
 	delete_groups
-	rm -rf "$work"/{etc.*,disk/*/*,hosts}
+	rm -rf "$work"/{etc.*,disk/*/*,hosts,fourth}
+	plug 1 2 3
 	netem "${nodes[*]}" delay "$1" limit 100000
 	paxosctl cluster create "$group" 10.0.0.{1..3} file "$work/hosts"
 	for i in 1 2 3; do
