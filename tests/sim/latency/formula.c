@@ -29,7 +29,7 @@
 #define HEARTBEAT	10000	/* us, as in node.c */
 #define TIMEOUT		51250	/* us for which a leader may be silent */
 #define FIRST_WINDOW	4	/* datagrams with which a flow begins, at least */
-#define NO_OPS		30	/* datagrams of the no-ops that fill a window */
+#define FILL_ROUNDS	8	/* in which no-ops fill the window before a change takes effect */
 
 double formula_datagrams(uint64_t length)
 {
@@ -212,7 +212,8 @@ static double pause_of(const struct sim_plan *plan)
 	case EVENT_LEADER_RESIGNS:
 		return election;
 	case EVENT_VOTERS_CHANGE:
-		return slow_start(plan, NO_OPS) + 2 * flush + election;
+		/* The last no-ops, and a voter that has to fetch them. */
+		return 3 * round_trip(plan) + 2 * flush + election;
 	case EVENT_FOLLOWER_DIES:
 		return 0;
 	default:
@@ -220,17 +221,24 @@ static double pause_of(const struct sim_plan *plan)
 	}
 }
 
-/* Get the limit for the slowest request during the event, whichever host leads or is down. */
-double formula_worst(const struct sim_plan *plan)
+/* Get the limit for the slowest steady write, whichever host leads or is down. */
+static double slowest_write(const struct sim_plan *plan)
 {
-	const double datagrams = (double)plan->writes * formula_datagrams(plan->length) / 1e6;
 	struct sim_plan worst = *plan;
 
 	worst.writer = 1;
 	worst.writes = max(plan->writes, 1);
 	worst.disk = max(plan->disk, plan->odd_disk);
+	return formula_slowest(&worst, MEASURE_WRITE, (uint32_t)plan->requests);
+}
+
+/* Get the limit for the slowest request during the event. */
+double formula_worst(const struct sim_plan *plan)
+{
+	const double datagrams = (double)plan->writes * formula_datagrams(plan->length) / 1e6;
+
 	return pause_of(plan) + 2 * slow_start(plan, datagrams * round_trip(plan)) +
-	       formula_slowest(&worst, MEASURE_WRITE, (uint32_t)plan->requests);
+	       slowest_write(plan);
 }
 
 /* Get the time from the event until the steady limits hold again. */
@@ -239,6 +247,6 @@ double formula_recovery(const struct sim_plan *plan)
 	const double once = 3 * formula_worst(plan);
 
 	if (plan->event == EVENT_VOTERS_CHANGE)
-		return 2 * once;
+		return 2 * (once + FILL_ROUNDS * slowest_write(plan));
 	return plan->event == EVENT_FOLLOWER_DIES ? 2 * AWAY + once : once;
 }
