@@ -11,6 +11,7 @@
 #include <linux/fs.h>
 #include <linux/module.h>
 #include <linux/netlink.h>
+#include <linux/sched/mm.h>
 #include <linux/slab.h>
 
 #include "core/journal/restore.h"
@@ -117,6 +118,7 @@ static int store_read(struct journal_store *store)
 {
 	struct paxos_reading *r = kvzalloc(sizeof(*r), GFP_KERNEL | __GFP_NOWARN);
 	struct paxos_group *group = store->group;
+	struct mem_cgroup *old;
 	int err;
 
 	if (!r) {
@@ -126,7 +128,9 @@ static int store_read(struct journal_store *store)
 	r->core = group->core;
 	r->restore.reader.disk = &store->file.disk;
 	r->restore.refill = store_refill;
+	old = set_active_memcg(group->memcg);
 	paxos_disk_begin_scan(&store->file);
+	set_active_memcg(old);
 	err = paxos_restore(&r->core, &store->journal, &r->restore);
 	if (err) {
 		paxos_group_clear_core(&r->core);

@@ -86,13 +86,13 @@ static int disk_transfer(struct paxos_file *f, unsigned int direction, u8 *buf,
  *
  * Without the memory for that, the reads are short.
  *
- * Context: process.
+ * Context: process; charges the active memory cgroup.
  */
 void paxos_disk_begin_scan(struct paxos_file *f)
 {
 	struct paxos_read_ahead *a;
 
-	a = __vmalloc(sizeof(*a), GFP_KERNEL | __GFP_NORETRY | __GFP_NOWARN);
+	a = __vmalloc(sizeof(*a), GFP_KERNEL_ACCOUNT | __GFP_NORETRY | __GFP_NOWARN);
 	if (!a)
 		return;
 	list_pages(a->pages, ARRAY_SIZE(a->pages), a->buf);
