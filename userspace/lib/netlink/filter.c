@@ -16,11 +16,13 @@
 			 sizeof(struct nlattr) + sizeof(uint32_t))
 #define NAME		(NAME_ATTRIBUTE + sizeof(struct nlattr))
 
+#define NAME_WORDS	(PAXOS_NAME_MAX / 4 + 1)
+
 #define PASS		UINT32_MAX
 #define DROP		0
 
-/* Three tests of the headers, one for each byte of the name, and the last verdict. */
-#define STEPS_MAX	(3 * (3 + PAXOS_NAME_MAX + 1) + 1)
+/* Three tests of the headers, one for each word of the name, and the last verdict. */
+#define STEPS_MAX	(3 * (3 + NAME_WORDS) + 1)
 
 struct filter {
 	struct sock_filter step[STEPS_MAX];
@@ -45,6 +47,7 @@ static void require(struct filter *f, uint16_t size, size_t offset, uint32_t val
 void kernel_select_group(struct paxosnl *nl, const char *group)
 {
 	const size_t length = strlen(group);
+	uint32_t name[NAME_WORDS] = { 0 };
 	struct filter f = { .n = 0 };
 	size_t i;
 
@@ -55,8 +58,10 @@ void kernel_select_group(struct paxosnl *nl, const char *group)
 	require(&f, BPF_H, offsetof(struct nlmsghdr, nlmsg_type), ntohs(nl->family), PASS);
 	require(&f, BPF_H, NAME_ATTRIBUTE + offsetof(struct nlattr, nla_type),
 		ntohs(PAXOS_A_GROUP_NAME), PASS);
-	for (i = 0; i <= length; i++)
-		require(&f, BPF_B, NAME + i, (uint8_t)group[i], DROP);
+	/* Zeros pad the attribute to whole words. */
+	memcpy(name, group, length);
+	for (i = 0; i <= length / 4; i++)
+		require(&f, BPF_W, NAME + 4 * i, ntohl(name[i]), DROP);
 	add_step(&f, BPF_RET | BPF_K, 0, PASS);
 	setsockopt(paxosnl_fd(nl), SOL_SOCKET, SO_ATTACH_FILTER,
 		   &(struct sock_fprog){ f.n, f.step }, sizeof(struct sock_fprog));
