@@ -1144,7 +1144,8 @@ attribute-sets:
         type: u32
         doc: >-
           Id of the voter that should lead next. In leader-ntf only if the leader was
-          another node and has named a successor when it resigned.
+          another node and has named a successor when it resigned, or if the leader
+          remains a voter after a change of the voters. It is then its own successor.
         checks:
           min: 1
           max: 64

@@ -53,7 +53,7 @@ void paxos_follow_leader(struct paxos_core *core, u64 ballot, u64 number, u64 ep
 /**
  * paxos_follow_none - follow no leader any more
  * @core: the group
- * @successor: the voter that the leader has named when it resigned, 0 = none
+ * @successor: the voter that should lead next, 0 = any
  * @ob: the outbox
  *
  * Context: any, under the group's lock.

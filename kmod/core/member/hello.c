@@ -59,7 +59,7 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 	paxos_claim_hello(core, from, msg->hello.highest, ob);
 	/* A leader that has stopped sends no more values, and its last messages may be lost. */
 	if (from == paxos_ballot_node(core->leader.ballot) && !msg->hello.follows)
-		core->leader.fed_until = 0;
+		core->leader.fed_until = min(core->leader.fed_until, core->now);
 	paxos_learner_prefix_seen(core, from, msg->hello.prefix);
 	core->highest_named = max(core->highest_named, msg->hello.prefix + msg->hello.above);
 	compare_hash(core, from, msg, ob);
@@ -259,20 +259,31 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	return reason;
 }
 
-static bool needs_answers(struct paxos_core *core)
+/* Get the members that must answer the next HELLO. */
+static u64 members_to_ask(const struct paxos_core *core)
 {
-	u64 members;
+	u64 members, doubtful = 0;
 
 	if (!paxos_core_has_identity(core))
-		return true;
+		return core->members;
 	for (members = core->members; members; members &= members - 1) {
 		const struct paxos_peer *peer = &core->peer[__ffs64(members)];
 
-		if (!peer->heard ||
-		    (paxos_core_hears(core, peer) && paxos_rtt_is_doubtful(core, &peer->flow.rtt)))
-			return true;
+		if (!peer->heard)
+			return core->members;
+		if (paxos_core_hears(core, peer) && paxos_rtt_is_doubtful(core, &peer->flow.rtt))
+			doubtful |= members & -members;
 	}
-	return false;
+	return doubtful;
+}
+
+static void greet_members(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	const u64 asked = members_to_ask(core);
+
+	if (paxos_core_send_hello(core, asked, true, ob))
+		paxos_flow_asked(core, asked);
+	paxos_core_send_hello(core, core->members & ~asked, false, ob);
 }
 
 /* A learner reports to the voters, and to the members that may depend on it as their relay. */
@@ -298,8 +309,6 @@ static u64 report_receivers(const struct paxos_core *core)
  */
 void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 {
-	struct paxos_out *out;
-
 	if (!core->waits_at && core->awaited > core->durable)
 		core->waits_at = core->now;
 	paxos_hold_check(core, ob);
@@ -311,9 +320,7 @@ void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 		 */
 		core->hello_at = core->now + (core->hold == PAXOS_HOLD_STARTING ? PAXOS_INIT_MS :
 										  PAXOS_HELLO_MS);
-		out = paxos_core_send_hello(core, core->members, needs_answers(core), ob);
-		if (out && out->msg.hello.nonce)
-			paxos_flow_asked(core, out->to);
+		greet_members(core, ob);
 		core->report_at = U64_MAX;
 	} else if (core->now >= core->report_at) {
 		paxos_core_send_hello(core, report_receivers(core), false, ob);

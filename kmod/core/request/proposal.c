@@ -750,10 +750,6 @@ static void proposal_outbid(struct paxos_core *core, struct paxos_proposal *p, u
 			      PAXOS_REASON_BALLOT, ob);
 }
 
-/*
- * Send PREPARE again to voters whose promise is not complete. If there is a quorum already, ask
- * only this node's own acceptor.
- */
 /* A voter has just switched to this node's membership, so it may have refused a PREPARE. */
 void paxos_proposal_prepare_at(struct paxos_core *core, u8 voter, struct paxos_outbox *ob)
 {
@@ -766,6 +762,10 @@ void paxos_proposal_prepare_at(struct paxos_core *core, u8 voter, struct paxos_o
 			send_prepare(p, p->page[i], paxos_node_bit(voter), ob);
 }
 
+/*
+ * Send PREPARE again to voters whose promise is not complete. If there is a quorum already, ask
+ * only this node's own acceptor.
+ */
 static void prepare_again(struct paxos_core *core, struct paxos_proposal *p,
 			  struct paxos_outbox *ob)
 {

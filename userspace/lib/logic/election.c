@@ -293,11 +293,12 @@ static void election_back_off(struct election *e, uint64_t now, uint64_t least)
 		spread = 1;
 	} else if (e->turn != ELECTION_ANY_TURN) {
 		spread = election_spacing(e) / 2;
-		/* The first candidate's PREPARE waits for its own promise to be durable. */
-		least += spread + election_disk_time(e);
+		least += spread;
 	}
+	/* The leader's PREPARE also waits for its own promise to be durable. */
 	if (e->turn == ELECTION_LAST)
-		least += 2 * election_spacing(e);
+		least += 2 * election_spacing(e) +
+			 min_u64(election_disk_time(e), e->group.timeout_max);
 	e->turn = ELECTION_ANY_TURN;
 	election_enter_phase(e, now, ELECTION_WAITING);
 	e->wake = now + least + election_random(e) % spread +

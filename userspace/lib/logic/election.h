@@ -97,7 +97,7 @@ struct election_member {
  * @group: for ELECTION_GROUP
  * @member: for ELECTION_MEMBER
  * @leader: for ELECTION_LEADER: ballot of the leader, 0 = none
- * @successor: for ELECTION_LEADER: the voter that a leader has named when it resigned, 0 = none
+ * @successor: for ELECTION_LEADER: the voter that should lead next, 0 = any
  * @trip: for ELECTION_LEADER: round trip to the farthest voter, 0 = short or not known
  * @ballot: for ELECTION_BALLOT
  * @promise: for ELECTION_PROMISE

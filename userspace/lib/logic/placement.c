@@ -97,7 +97,7 @@ static void count_loss(struct placement_losses *losses, uint64_t now)
 }
 
 /*
- * This node follows @leader, 0 = none. @resigned: the last leader has named a successor. A loss
+ * This node follows @leader, 0 = none. @resigned: the last leader has a named successor. A loss
  * counts only when another voter leads, because this node alone may have missed the heartbeats.
  */
 void placement_leader(struct placement *p, uint32_t leader, bool resigned, uint64_t now)
