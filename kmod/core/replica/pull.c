@@ -150,11 +150,21 @@ static struct paxos_out *send_pull(struct paxos_core *core, u64 from, u64 upto,
 	return out;
 }
 
+/* Is a FETCH the better way to complete this value, rather than streaming it again? */
+static bool prefers_fetch(const struct paxos_pull *p, const struct paxos_reassembly *r)
+{
+	/* A stream's parts count only in order, so a path that reorders them needs fragments. */
+	if (r->shuffled)
+		return true;
+	/* A FETCH reports a loss, but another stream may have left the value begun. */
+	return !p->cautious && (p->lost || r->flags & PAXOS_REASSEMBLY_STREAMED);
+}
+
 /* Ask for the values that are missing above &paxos_pull.checked, up to @upto. */
 static void ask_for_gaps(struct paxos_core *core, u64 upto, struct paxos_outbox *ob)
 {
 	struct paxos_pull *p = &core->catchup.pull;
-	int fetches = p->cautious ? 0 : STEP_FETCHES, repairs = STEP_REPAIRS;
+	int fetches = STEP_FETCHES, repairs = STEP_REPAIRS;
 	struct paxos_out *out = NULL;
 
 	if (p->checked == p->have)
@@ -165,9 +175,7 @@ static void ask_for_gaps(struct paxos_core *core, u64 upto, struct paxos_outbox 
 
 		if (pull_has(core, s))
 			continue;
-		/* A FETCH reports a loss, but another stream may have left the value begun. */
-		if (slot && fetches &&
-		    (p->lost || slot->reassembly.flags & PAXOS_REASSEMBLY_STREAMED)) {
+		if (slot && fetches && prefers_fetch(p, &slot->reassembly)) {
 			fetches--;
 			paxos_fragment_fetch(core, slot, paxos_node_bit(p->source), ob);
 			continue;
@@ -208,6 +216,21 @@ static bool asks_early(const struct paxos_core *core)
 	       !p->cautious && paxos_retry_is_early(core, &p->early);
 }
 
+/*
+ * The source has fallen silent, so the requests for the other gaps are lost too. One gap for each
+ * timeout would be progress, and the stream would never start over.
+ */
+static void ask_for_later_gaps(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_pull *p = &core->catchup.pull;
+	const u64 upto = p->checked;
+
+	if (upto <= p->have + 1)
+		return;
+	p->checked = p->have + 1;
+	ask_for_gaps(core, upto, ob);
+}
+
 /* No later datagram shows the loss of a request, or of the end of an answer. */
 static void ask_early(struct paxos_core *core, struct paxos_outbox *ob)
 {
@@ -225,14 +248,15 @@ static void ask_early(struct paxos_core *core, struct paxos_outbox *ob)
 		 * Within a value, the source may just be waiting for its flow. A source whose copy
 		 * is damaged must time out, and each of its answers would put that off. P34
 		 */
-		if (p->next > slot->instance &&
-		    !(slot->reassembly.flags & PAXOS_REASSEMBLY_DAMAGED))
-			paxos_fragment_fetch(core, slot, paxos_node_bit(p->source), ob);
-		return;
+		if (p->next <= slot->instance || slot->reassembly.flags & PAXOS_REASSEMBLY_DAMAGED)
+			return;
+		paxos_fragment_fetch(core, slot, paxos_node_bit(p->source), ob);
+	} else {
+		out = send_pull(core, first, first + PAXOS_WIRE_PULL_BLOCK - 1, ob);
+		if (out)
+			out->msg.learn.wanted = BIT_ULL(bit);
 	}
-	out = send_pull(core, first, first + PAXOS_WIRE_PULL_BLOCK - 1, ob);
-	if (out)
-		out->msg.learn.wanted = BIT_ULL(bit);
+	ask_for_later_gaps(core, ob);
 }
 
 /* The stream has ended. Ask for short gaps all at once: a stream takes a round trip for each. */
