@@ -181,6 +181,9 @@ void disk_write(struct sim *sim, struct sim_node *node)
 		d->timer = sim->now + (deadline - now) * 1000;
 		return wake(sim, node, d->timer);
 	}
+	/* Short batches end with the other faults, because they make a pass take seconds. */
+	if (sim->now >= sim->end)
+		d->journal.unused = 0;
 	/* Other steps may run between two parts of a long batch. */
 	if (!paxos_journal_fill(&d->journal, &node->core))
 		return wake(sim, node, sim->now + 100);
