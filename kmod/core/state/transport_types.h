@@ -102,7 +102,7 @@ struct paxos_host_queue {
  * @late_min: lowest sample since @late_at, 0 = the last probe was not both light and late
  * @sampled: there has been a sample
  * @suspect: the answer to a light probe was late, and none has been in time since
- * @suspect_first: that probe was the first after a pause
+ * @suspect_first: that probe was the first after a pause, and late enough to mean a new route
  * @suspect_ms: its round trip
  * @suspect_at_us: low bits of the time of its answer, in microseconds
  * @sampled_at: time of the latest sample

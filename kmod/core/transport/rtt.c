@@ -73,6 +73,13 @@ static u32 sample_us(const struct paxos_core *core, const struct paxos_mark *m)
 	return min(paxos_clock_us(core) - m->at_us, 1000U * (paxos_mark_age(core, m) + 1U));
 }
 
+/* The first probe after a pause meets no queue of this flow, so a long delay is the path's. */
+static bool hints_at_new_route(const struct paxos_core *core, const struct paxos_rtt *rtt,
+			       const struct paxos_mark *m, u16 ms)
+{
+	return m->first && ms > rtt->min + paxos_delay_target(core) * 3 / 2;
+}
+
 /**
  * paxos_rtt_is_suspect - must the answer to a probe be left out of the estimate?
  * @core: the group
@@ -96,8 +103,8 @@ bool paxos_rtt_is_suspect(struct paxos_core *core, u8 node, struct paxos_mark *m
 	}
 	if (!rtt->suspect) {
 		rtt->suspect = m->light;
-		rtt->suspect_first = m->first;
 		rtt->suspect_ms = paxos_mark_age(core, m);
+		rtt->suspect_first = hints_at_new_route(core, rtt, m, rtt->suspect_ms);
 		rtt->suspect_at_us = paxos_clock_us(core);
 		return rtt->suspect;
 	}
@@ -157,17 +164,16 @@ void paxos_rtt_sample(const struct paxos_core *core, struct paxos_peer *peer,
 bool paxos_rtt_follow_route(const struct paxos_core *core, struct paxos_rtt *rtt,
 			    const struct paxos_mark *m, u32 delay)
 {
-	const u32 target = paxos_delay_target(core);
 	const u16 ms = (u16)(rtt->min + delay);
 
-	if (!m->light || delay <= target) {
+	if (!m->light || delay <= paxos_delay_target(core)) {
 		rtt->late_min = 0;
 		return false;
 	}
 	if (!rtt->late_min)
 		rtt->late_at = (u32)core->now;
 	rtt->late_min = rtt->late_min ? min(rtt->late_min, ms) : ms;
-	if (paxos_elapsed(core, rtt->late_at) < LATE_MS && !(m->first && delay > target * 3 / 2))
+	if (paxos_elapsed(core, rtt->late_at) < LATE_MS && !hints_at_new_route(core, rtt, m, ms))
 		return false;
 	rtt->min = rtt->late_min;
 	rtt->next_min = rtt->late_min;
