@@ -16,7 +16,7 @@
 
 #include <paxosnl.h>
 
-#define MOST	(1 << 18)
+#define MOST	262144
 
 struct request {
 	long long due;
@@ -28,7 +28,7 @@ static struct request requests[MOST];
 static size_t n_due, n_sent;
 static long long took[MOST];
 static size_t n_took, n_failed;
-static volatile sig_atomic_t report_due;
+static sig_atomic_t report_due;
 
 static long long now_us(void)
 {
