@@ -153,8 +153,11 @@ static struct paxos_out *send_pull(struct paxos_core *core, u64 from, u64 upto,
 /* Is a FETCH the better way to complete this value, rather than streaming it again? */
 static bool prefers_fetch(const struct paxos_pull *p, const struct paxos_reassembly *r)
 {
-	/* A stream's parts count only in order, so a path that reorders them needs fragments. */
-	if (r->shuffled)
+	/*
+	 * A stream's parts count only in order, so a path that reorders them needs fragments. A
+	 * value whose vote was refused lacks none, and only a VALUES records it as chosen.
+	 */
+	if (r->shuffled && r->missing)
 		return true;
 	/* A FETCH reports a loss, but another stream may have left the value begun. */
 	return !p->cautious && (p->lost || r->flags & PAXOS_REASSEMBLY_STREAMED);
