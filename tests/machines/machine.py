@@ -26,8 +26,9 @@ DIRECTORY, QEMU, KERNEL, PORT, DISKS, SEED, COUNT = sys.argv[1:]
 NODES = range(1, 1 + int(os.environ['MACHINES']))
 PATIENCE = 120      # seconds for each step
 GUEST_MS = 20_000 * PATIENCE    # a command's own timeout must not end it before is_overdue()
-GROUP = 'journal /dev/vda auth none window 64 window-bytes 131072 log-size 3145728 ' \
-    'heartbeat 100 timeout 500 1000'
+LONG = bool(os.environ.get('LONG'))     # a window of long values needs several batches
+GROUP = f'journal /dev/vda auth none window 64 window-bytes {524288 if LONG else 131072} ' \
+    'log-size 3145728 heartbeat 100 timeout 500 1000'
 
 
 def is_overdue(began):

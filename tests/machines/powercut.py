@@ -17,7 +17,7 @@ import random
 import sys
 import time
 
-from machine import COUNT, DIRECTORY, GUEST_MS, NODES, SEED, Machine, boot, start, wait_until
+from machine import COUNT, DIRECTORY, GUEST_MS, LONG, NODES, SEED, Machine, boot, start, wait_until
 
 IN_FLIGHT = 18 // len(NODES)    # values of each client without an acknowledgement
 SAVES = 1 / 20      # share of the values that make the application save a snapshot
@@ -93,6 +93,9 @@ def cut_under_load(draw, cut, victims):
         return trim_point(victims[-1]) > begin
 
     wait_until('a trim', has_trimmed)
+    if LONG:
+        victims[0].run('(yes "put filler $(printf %032000d 0)" | head -n 32 | '
+                       f'paxosctl log append g - timeout {GUEST_MS} >/dev/null 2>&1 &)')
     propose(more)
     time.sleep(pause)
     for victim in victims:
