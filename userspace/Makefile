@@ -202,8 +202,8 @@ $(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv fda
 $(build)/helper_test: override LDFLAGS += $(call wrap,paxosnl_group_trim paxosnl_member_dump \
 	paxosnl_channel_open_rights paxosnl_event_read leader_of tcp_listen waitpid poll \
 	leader_abstain)
-kernel := group_explain $(addprefix paxosnl_, \
-	open close fd subscribe event_read barrier_begin barrier_del leader_get submit_close \
+kernel := group_explain nl_subscribe_group $(addprefix paxosnl_, \
+	open close fd event_read barrier_begin barrier_del leader_get submit_close \
 	channel_open channel_open_rights channel_call \
 	channel_close channel_fd channel_error channel_enter)
 $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(kernel))

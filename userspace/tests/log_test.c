@@ -156,7 +156,7 @@ int __wrap_paxosnl_fd(struct paxosnl *nl)
 	return -1;
 }
 
-int __wrap_paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp)
+int __wrap_nl_subscribe_group(struct paxosnl *nl, const char *group, bool decided)
 {
 	nl->subscribed = true;
 	return 0;
