@@ -9,9 +9,9 @@ CFLAGS := -Wall -Wextra -Wno-missing-field-initializers -Werror
 flags := -std=gnu11 -g -O2 -flto -flto-partition=one -I$(lib) -I$(top)/uapi
 
 model := $(filter-out main.c planted.c,$(wildcard *.c))
-judges := $(patsubst %,$(lib)/logic/%.c,application health heirs margin tally trim)
-others := $(patsubst %,$(lib)/logic/%.c,need node pause rebuild remedy room)
-inputs := $(model) $(judges) $(others) $(wildcard *.h $(lib)/logic/*.h)
+judges := $(patsubst %,$(lib)/maintenance/%.c,application health heirs margin tally trim)
+others := $(patsubst %,$(lib)/maintenance/%.c,need node pause rebuild remedy room)
+inputs := $(model) $(judges) $(others) $(wildcard *.h $(lib)/maintenance/*.h)
 
 $(top)/build/repairs: main.c $(inputs)
 	mkdir -p $(@D)
@@ -24,4 +24,4 @@ $(out)/planted: planted.c plant.py $(inputs)
 	rm -rf $(out)
 	mkdir -p $(out)
 	./plant.py $(out) $(judges)
-	$(CC) $(flags) -I. -I$(lib)/logic -o $@ planted.c $(model) $(others) $(out)/*.c
+	$(CC) $(flags) -I. -I$(lib)/maintenance -o $@ planted.c $(model) $(others) $(out)/*.c

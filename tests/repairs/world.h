@@ -9,8 +9,8 @@
 #include <inttypes.h>
 #include <sys/param.h>
 
-#include "logic/health.h"
-#include "logic/margin.h"
+#include "maintenance/health.h"
+#include "maintenance/margin.h"
 
 #define RULES	8
 #define HOSTS	5

@@ -16,7 +16,7 @@
 
 #include "driver/reader.h"
 #include "helper/run.h"
-#include "logic/health.h"
+#include "maintenance/health.h"
 #include "netlink/nl.h"
 #include "peer/record.h"
 #include "peer/transfer.h"

@@ -4,7 +4,7 @@
  * rules are stated here for one instance. A plan must trim each instance that they allow, and no
  * other. P22
  */
-#include "logic/trim.h"
+#include "maintenance/trim.h"
 #include "tap.h"
 
 #define END	4

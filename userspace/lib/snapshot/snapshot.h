@@ -12,8 +12,8 @@
 
 #include <linux/paxos_snapshot.h>
 
-#include "logic/node.h"
 #include "logic/session.h"
+#include "maintenance/node.h"
 
 #define SNAPSHOT_MAGIC		"paxossn1"	/* the last character is the version */
 #define SNAPSHOT_VERSION	1

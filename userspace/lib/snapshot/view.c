@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /*
- * Reads the facts of a node, which logic/node.c and logic/health.c judge. A caller asks for the
- * parts that it needs, so a calm node costs few system calls, and no part is read twice.
+ * Reads the facts of a node, which maintenance/node.c and maintenance/health.c judge. A caller asks
+ * for the parts that it needs, so a calm node costs few system calls, and no part is read twice.
  */
 #include <errno.h>
 #include <unistd.h>

@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_OVERVIEW_H
 #define PAXOSCTL_OVERVIEW_H
 
-#include "logic/margin.h"
+#include "maintenance/margin.h"
 #include "peer/status.h"
 
 #define NOT_KNOWN	UINT64_MAX

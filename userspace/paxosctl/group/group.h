@@ -4,7 +4,7 @@
 #define PAXOSCTL_GROUP_H
 
 #include "config/config.h"
-#include "logic/margin.h"
+#include "maintenance/margin.h"
 
 /* group.c */
 

@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_CHECK_H
 #define PAXOSCTL_CHECK_H
 
-#include "logic/health.h"
+#include "maintenance/health.h"
 #include "peer/census.h"
 #include "snapshot/snapshot.h"
 #include "util/report.h"

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Reads the facts of the log and the snapshots, and puts the verdict of logic/health.c in words. */
+/*
+ * Reads the facts of the log and the snapshots, and puts the verdict of maintenance/health.c in
+ * words.
+ */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_RUN_H
 #define PAXOSCTL_RUN_H
 
-#include "logic/rebuild.h"
+#include "maintenance/rebuild.h"
 #include "peer/transfer.h"
 
 int helper_run(struct ctl *ctl, int argc, char **argv);

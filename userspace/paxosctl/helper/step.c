@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Gives the machine in logic/rebuild.c its view of the node, and carries out its actions. */
+/* Gives the machine in maintenance/rebuild.c its view of the node, and carries out its actions. */
 #include <errno.h>
 #include <string.h>
 #include <sys/file.h>

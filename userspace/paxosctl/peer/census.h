@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Reads the facts from which logic/margin.c counts the voters. Functions return 0 or -errno. */
+/*
+ * Reads the facts from which maintenance/margin.c counts the voters. Functions return 0 or -errno.
+ */
 #ifndef PAXOSCTL_CENSUS_H
 #define PAXOSCTL_CENSUS_H
 
-#include "logic/margin.h"
+#include "maintenance/margin.h"
 #include "util/paxosctl.h"
 
 #define CENSUS_PAUSE	25	/* ms between two looks */

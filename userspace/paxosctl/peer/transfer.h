@@ -9,7 +9,7 @@
 
 #include <sys/socket.h>
 
-#include "logic/holdings.h"
+#include "maintenance/holdings.h"
 #include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 

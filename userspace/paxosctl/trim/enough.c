@@ -6,8 +6,8 @@
 #include <errno.h>
 #include <poll.h>
 
-#include "logic/margin.h"
-#include "logic/tally.h"
+#include "maintenance/margin.h"
+#include "maintenance/tally.h"
 #include "trim.h"
 
 #define AGAIN_MS	300	/* between two surveys */

@@ -5,7 +5,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
-#include "logic/heirs.h"
+#include "maintenance/heirs.h"
 #include "trim.h"
 
 #define CHECKS		64		/* one listener may answer for several groups */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Gives the rule in logic/trim.c its inputs, puts its reason into words, and prepares the trim. */
+/*
+ * Gives the rule in maintenance/trim.c its inputs, puts its reason into words, and prepares the
+ * trim.
+ */
 #include <errno.h>
 #include <inttypes.h>
 #include <sys/param.h>

@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_TRIM_H
 #define PAXOSCTL_TRIM_H
 
-#include "logic/remedy.h"
+#include "maintenance/remedy.h"
 #include "peer/ask.h"
 
 #define APPLICATION_TEXT	360

@@ -6,7 +6,7 @@
 #ifndef PAXOSCTL_REPORT_H
 #define PAXOSCTL_REPORT_H
 
-#include "logic/rebuild.h"
+#include "maintenance/rebuild.h"
 #include "paxosctl.h"
 
 /* The work that an error has hit. */
