@@ -4,11 +4,14 @@
  * disk, and may hide an old copy of a journal.
  */
 #include <ctype.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <libgen.h>
 #include <mntent.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "host.h"
@@ -274,4 +277,40 @@ int mount_check_lasting(struct ctl *ctl, const char *path)
 		note(ctl, "warning: \"%s\" is not mounted at boot, so the group would not start then: add it to /etc/fstab",
 		     point);
 	return EXIT_DONE;
+}
+
+/* A line of mountinfo ends with " - TYPE SOURCE OPTIONS", and the first option is "ro" or "rw". */
+static bool is_read_only_line(const char *line)
+{
+	const char *options = strrchr(line, ' ');
+
+	return options && (!strncmp(options, " ro,", 4) || !strcmp(options, " ro\n"));
+}
+
+/*
+ * Is the whole file system of @fd known to be read-only? A mount that is read-only only in this
+ * namespace, as under ProtectSystem, does not keep the module from writing.
+ */
+bool mount_refuses_writes(int fd)
+{
+	bool read_only = false;
+	struct statvfs mount;
+	struct statx file;
+	char *line = NULL;
+	size_t size = 0;
+	FILE *table;
+
+	if (fstatvfs(fd, &mount) || !(mount.f_flag & ST_RDONLY))
+		return false;
+	if (statx(fd, "", AT_EMPTY_PATH, STATX_MNT_ID, &file) || !(file.stx_mask & STATX_MNT_ID))
+		return false;
+	table = fopen("/proc/self/mountinfo", "re");
+	if (!table)
+		return false;
+	while (getline(&line, &size, table) > 0)
+		if (strtoull(line, NULL, 10) == file.stx_mnt_id)
+			read_only = is_read_only_line(line);
+	free(line);
+	fclose(table);
+	return read_only;
 }

@@ -9,6 +9,7 @@ bool mount_find(const char *path, char point[PATH_MAX]);
 const char *mount_escape(const char *path, char name[NAME_MAX + 1]);
 bool mount_is_missing(const char *path, char point[PATH_MAX]);
 bool mount_either_is_missing(const char *path, const char *other, char point[PATH_MAX]);
+bool mount_refuses_writes(int fd);
 int mount_check(const char *path);
 int mount_check_lasting(struct ctl *ctl, const char *path);
 

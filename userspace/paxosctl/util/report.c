@@ -23,6 +23,7 @@
 #define HISTORY	(TROUBLES + 7)
 #define STATUS	(TROUBLES + 8)
 #define DISK	(TROUBLES + 9)
+#define DEVICE	(TROUBLES + 10)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -248,6 +249,16 @@ bool disk_report_hangs(const struct disk_report *r)
 	return r->began && now_ms() - r->began >= DISK_HANGS_MS;
 }
 
+void report_device(const char *group, const struct journal_device *d)
+{
+	report_write(group, DEVICE, d, sizeof(*d));
+}
+
+bool report_read_device(const char *group, struct journal_device *d)
+{
+	return report_read(group, DEVICE, d, sizeof(*d));
+}
+
 void report_growth(const char *group, const struct growth *g)
 {
 	report_write(group, GROWTH, g, sizeof(*g));
@@ -362,6 +373,6 @@ void report_forget(const char *group)
 {
 	int kind;
 
-	for (kind = 0; kind <= DISK; kind++)
+	for (kind = 0; kind <= DEVICE; kind++)
 		report_remove(group, kind);
 }

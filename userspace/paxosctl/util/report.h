@@ -92,7 +92,8 @@ bool report_read_opening(const char *group, struct opening *o);
 /* The probe of the journal's disk. All is zero while the disk works. */
 struct disk_report {
 	uint64_t began;		/* start of a probe that has not ended, see now_ms(); 0 = none */
-	int error;		/* errno of the last probe that has ended */
+	int error;		/* errno of the last probe that has ended, if it has failed */
+	int not_known;		/* likewise, if it could not reach the journal */
 };
 
 /* The service's check hangs with its probe, so the readers of its reports add this finding. */
@@ -104,6 +105,18 @@ struct disk_report {
 void report_disk(const char *group, const struct disk_report *r);
 struct disk_report report_read_disk(const char *group);
 bool disk_report_hangs(const struct disk_report *r);
+
+/* The device of the journal that the node has opened with this incarnation and at this boot. */
+struct journal_device {
+	uint8_t incarnation[16];
+	uint64_t number;
+	uint64_t sysfs_inode;	/* of its directory there, 0 = it has none */
+	uint32_t boot;
+	uint32_t raw;		/* the journal is the device itself, and not a file on it */
+};
+
+void report_device(const char *group, const struct journal_device *d);
+bool report_read_device(const char *group, struct journal_device *d);
 
 /* The decided prefix at two checks of the service, the earlier one first; see now_ms(). */
 struct growth {
