@@ -7,9 +7,11 @@
 #include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/statvfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -1045,6 +1047,53 @@ static void child_replaces_the_report_of_its_parent_but_of_no_other_process(void
 	condition_release(&child);
 }
 
+/* With copy-on-write, a full disk refuses even to overwrite. A limit of 0 bytes does the same. */
+static void show_on_full_disk(struct store *st, struct condition_slot *slot,
+			      const struct condition *c)
+{
+	struct rlimit usual;
+	int rc;
+
+	signal(SIGXFSZ, SIG_IGN);
+	getrlimit(RLIMIT_FSIZE, &usual);
+	setrlimit(RLIMIT_FSIZE, &(struct rlimit){ 0, usual.rlim_max });
+	rc = store_show_condition(st, slot, c);
+	setrlimit(RLIMIT_FSIZE, &usual);
+	check(!rc);
+}
+
+static bool shows_only(const struct store *st, uint64_t level, const char *text)
+{
+	struct condition all[CONDITIONS_MAX];
+
+	return store_find_conditions(st, all) == 1 && all[0].level == level &&
+	       !strcmp(all[0].says.text, text) && !*all[0].says.remedy == !*text;
+}
+
+static void full_disk_shows_no_stale_text_or_vitals(void)
+{
+	const struct condition alarm = { PAXOSNL_HEALTH_ALARM, { "new", "mend" }, { 3 } };
+	struct condition c = { PAXOSNL_HEALTH_WARNING, { "old", "wait" }, { 1 } };
+	struct condition_slot slot = { .fd = -1 };
+	struct store st;
+
+	begin_stopped(&st);
+	check(!store_show_condition(&st, &slot, &c) && store_vitals(&st).alive_at == 1);
+	c.vitals.alive_at = 2;
+	show_on_full_disk(&st, &slot, &c);
+	check(shows_only(&st, c.level, "old") && !store_vitals(&st).alive_at);
+	show_on_full_disk(&st, &slot, &alarm);
+	show_on_full_disk(&st, &slot, &alarm);
+	check(shows_only(&st, alarm.level, ""));
+	check(!store_show_condition(&st, &slot, &alarm));
+	check(shows_only(&st, alarm.level, "new") && store_vitals(&st).alive_at == 3);
+	/* The successor does not inherit the text. */
+	condition_release(&slot);
+	show_on_full_disk(&st, &slot, &c);
+	check(shows_only(&st, c.level, "") && !store_vitals(&st).alive_at);
+	condition_release(&slot);
+}
+
 static void only_a_save_or_a_load_tells_progress(void)
 {
 	struct condition_slot slot = { .fd = -1 };
@@ -1207,6 +1256,7 @@ int main(void)
 	run(hung_application_is_no_copy_and_an_older_one_never_hangs);
 	run(vitals_have_the_oldest_sign_of_life_and_the_largest_state);
 	run(child_replaces_the_report_of_its_parent_but_of_no_other_process);
+	run(full_disk_shows_no_stale_text_or_vitals);
 	run(only_a_save_or_a_load_tells_progress);
 	run(overtaken_save_ends_the_wait_for_a_proof);
 	run(retry_does_not_hide_a_failing_save);

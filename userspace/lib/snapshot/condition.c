@@ -2,7 +2,8 @@
 /*
  * The file "conditions" has a slot for each application that tells "group health" how it does. The
  * application locks the slot's first byte to own it, and then the byte 1 + its level. So a report
- * ends with its process, and the level shows also if a full disk takes no text.
+ * ends with its process, and the level shows also if a full disk takes no text. The file then
+ * has an earlier text or earlier vitals, which further locks mark as stale.
  *
  * The vitals follow the slots, and count if the last byte of their slot is 1. Release 0.4 ignores
  * that byte and writes 0 there, so its applications do not inherit the vitals of a predecessor.
@@ -26,6 +27,16 @@
 
 /* The last byte of a slot. */
 enum slot_mark { SLOT_PLAIN, SLOT_HAS_VITALS, SLOT_ABANDONED };
+
+/* Bytes of a slot. Each has a gap before it, because the kernel joins neighbouring locks. */
+enum stale_byte { STALE_TEXT = CONDITION_LEVELS + 2, STALE_VITALS = CONDITION_LEVELS + 4 };
+
+static bool slot_is_stale(int fd, unsigned int index, enum stale_byte byte)
+{
+	struct flock64 lock = { .l_type = F_WRLCK, .l_start = index * SLOT + byte, .l_len = 1 };
+
+	return !fcntl64(fd, F_OFD_GETLK, &lock) && lock.l_type != F_UNLCK;
+}
 
 static off64_t slot_mark_at(unsigned int index)
 {
@@ -92,32 +103,46 @@ static bool vitals_are_told(const struct vitals *v)
 	return v->alive_at || v->size;
 }
 
-static int slot_write(const struct condition_slot *slot, const struct condition *c)
+static void slot_set_stale(const struct condition_slot *slot, enum stale_byte byte, bool is_stale)
 {
+	lock_bytes(slot->fd, is_stale ? F_WRLCK : F_UNLCK, slot->index * SLOT + byte, 1);
+}
+
+static void slot_write(struct condition_slot *slot, const struct condition *c)
+{
+	const bool keeps_text = slot->has_text &&
+				!memcmp(&c->says, &slot->shown.says, sizeof(c->says));
 	const bool told = vitals_are_told(&c->vitals);
 	const int rc = !told ? 0 : snapshot_write_at(slot->fd, &c->vitals, sizeof(c->vitals),
 						     (uint64_t)VITALS_AT(slot->index));
 	struct condition_text says = c->says;
+	bool is_written;
 
 	says.remedy[PAXOSNL_REPORT_MAX] = told && !rc ? SLOT_HAS_VITALS : SLOT_PLAIN;
-	return snapshot_write_at(slot->fd, &says, sizeof(says), slot->index * sizeof(says)) ? : rc;
+	is_written = !snapshot_write_at(slot->fd, &says, sizeof(says), slot->index * sizeof(says));
+	slot->shown = *c;
+	slot->has_text = is_written || keeps_text;
+	slot->is_whole = is_written && !rc;
+	slot_set_stale(slot, STALE_TEXT, !slot->has_text);
+	slot_set_stale(slot, STALE_VITALS, !slot->is_whole);
 }
 
 /* The new level is locked before the old one is unlocked, so a reader always finds one. */
 static int slot_fill(struct store *st, struct condition_slot *slot, const struct condition *c)
 {
 	const off64_t start = slot->index * SLOT;
-	const int unwritten = slot_write(slot, c);
-	const int rc = lock_bytes(slot->fd, F_WRLCK, start + 1 + (off64_t)c->level, 1);
 	uint32_t level;
+	int rc;
 
-	if (rc)
+	slot_write(slot, c);
+	rc = lock_bytes(slot->fd, F_WRLCK, start + 1 + (off64_t)c->level, 1);
+	if (rc) {
+		slot->is_whole = false;
 		return store_error(st, rc, "lock", CONDITIONS);
+	}
 	for (level = 0; level < CONDITION_LEVELS; level++)
 		if (level != c->level)
 			lock_bytes(slot->fd, F_UNLCK, start + 1 + level, 1);
-	slot->shown = *c;
-	slot->is_whole = !unwritten;
 	return 0;
 }
 
@@ -140,6 +165,7 @@ int store_show_condition(struct store *st, struct condition_slot *slot, const st
 		return slot_shows(slot, c) ? 0 : slot_fill(st, slot, c);
 	condition_release(slot);
 	slot->is_whole = false;
+	slot->has_text = false;
 	return slot_claim(st, slot) ? : slot_fill(st, slot, c);
 }
 
@@ -149,15 +175,19 @@ static bool slot_read(int fd, unsigned int index, struct condition *c)
 	struct flock64 lock = {
 		.l_type = F_WRLCK, .l_start = index * SLOT + 1, .l_len = CONDITION_LEVELS,
 	};
+	bool is_stale;
 
 	if (fcntl64(fd, F_OFD_GETLK, &lock) || lock.l_type == F_UNLCK || lock.l_len <= 0)
 		return false;
 	/* The kernel joins locks of neighbouring bytes, so the level is at the end. */
 	*c = (struct condition){ (uint32_t)(lock.l_start + lock.l_len - 2 - index * SLOT) };
+	is_stale = slot_is_stale(fd, index, STALE_TEXT);
 	if (pread64(fd, &c->says, sizeof(c->says), index * SLOT) != sizeof(c->says))
 		memset(&c->says, 0, sizeof(c->says));
 	if (c->says.remedy[PAXOSNL_REPORT_MAX] == SLOT_ABANDONED)
 		return false;
+	if (is_stale)
+		memset(&c->says, 0, sizeof(c->says));
 	c->says.text[PAXOSNL_REPORT_MAX] = '\0';
 	c->says.remedy[PAXOSNL_REPORT_MAX] = '\0';
 	return c->level < CONDITION_LEVELS;
@@ -188,7 +218,8 @@ int store_find_conditions(const struct store *st, struct condition all[CONDITION
 
 static bool slot_read_vitals(int fd, unsigned int index, struct vitals *v)
 {
-	return slot_read_mark(fd, index) == SLOT_HAS_VITALS &&
+	return !slot_is_stale(fd, index, STALE_VITALS) &&
+	       slot_read_mark(fd, index) == SLOT_HAS_VITALS &&
 	       pread64(fd, v, sizeof(*v), VITALS_AT(index)) == sizeof(*v);
 }
 

@@ -32,7 +32,8 @@ struct condition {
  * @fd: holds the locks, or is the connection to the service that does; -1 = none
  * @index: number of the slot
  * @shown: the last condition that was passed on
- * @is_whole: its text was written too
+ * @is_whole: the last write of its text and vitals has succeeded
+ * @has_text: the file has its text, maybe from an earlier write
  * @is_inherited: the parent of this process had the slot at fork()
  */
 struct condition_slot {
@@ -40,6 +41,7 @@ struct condition_slot {
 	unsigned int index;
 	struct condition shown;
 	bool is_whole;
+	bool has_text;
 	bool is_inherited;
 };
 
