@@ -10,8 +10,10 @@ kv_packages := libnghttp2 libprotobuf-c lmdb gnutls jansson libsodium libxcrypt 
 	$(llhttp_package)
 kv_possible := $(shell $(PKG_CONFIG) --exists $(kv_packages) && command -v $(PROTOC_C) || \
 	echo no) $(llhttp_missing)
+# The previews of LMDB 1.0 have the numbers from 0.9.90. See also scripts/needs.
+lmdb_too_new := $(shell $(PKG_CONFIG) --exists 'lmdb >= 0.9.90' && $(PKG_CONFIG) --modversion lmdb)
 
-ifeq ($(filter no,$(kv_possible)),)
+ifeq ($(filter no,$(kv_possible))$(lmdb_too_new),)
 
 kv_generated := $(build)/obj/kv/proto
 kv_cflags := $(shell $(PKG_CONFIG) --cflags $(kv_packages))
@@ -67,8 +69,13 @@ all: no-kv
 
 .PHONY: no-kv
 no-kv:
+ifneq ($(lmdb_too_new),)
+	@echo 'paxos-kv is not built. It needs LMDB 0.9, because LMDB $(lmdb_too_new) has another' \
+		'file format. PKG_CONFIG_PATH=DIR names the lmdb.pc of another LMDB.' >&2
+else
 	@echo 'paxos-kv is not built. It needs libcrypt-dev libgnutls28-dev liblmdb-dev' \
 		'libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler zlib1g-dev, and llhttp:' \
 		'libllhttp-dev, node-llhttp, or LLHTTP=DIR with a release' >&2
+endif
 
 endif
