@@ -3,6 +3,7 @@
 
 import json
 import signal
+import struct
 import subprocess
 
 import ktap
@@ -82,5 +83,28 @@ def server_that_is_not_ready_is_a_fault():
         works(group)
 
 
+def file_of_another_lmdb_format_is_named_and_kept():
+    """The heads are those of LMDB 1.0, of 32 bits, and of a big-endian host."""
+    heads = {"another version": struct.pack("=QQHHIII", 0, 0, 0, 8, 0, 0xbeefc0de, 3),
+             "another word size": struct.pack("=IHHIII", 0, 0, 8, 0, 0xbeefc0de, 1),
+             "another byte order": struct.pack(">QHHIII", 0, 0, 8, 0, 0xbeefc0de, 1)}
+    with Group(1) as group:
+        server, kept = group[1], group[1].data / "store.mdb.old"
+        server.call("Put", key=b"a", value=b"precious")
+        for difference, head in heads.items():
+            server.stop()
+            foreign = head + server.file.read_bytes()[len(head):]
+            server.file.write_bytes(foreign)
+            refusal = server.tool("--import", server.file, status=1)
+            server.start()
+            for text in refusal, server.said():
+                assert "another format of LMDB" in text and difference in text
+                assert "damaged" not in text and "intact" not in text
+            assert server.call("Range", key=b"a")["kvs"][0]["value"] == b"precious"
+            wait_for(kept.exists)
+            assert kept.read_bytes() == foreign
+            kept.unlink()
+
+
 ktap.run([full_store_is_an_alarm_that_holds_up_no_restart, unfinished_import_is_a_fault,
-          server_that_is_not_ready_is_a_fault])
+          server_that_is_not_ready_is_a_fault, file_of_another_lmdb_format_is_named_and_kept])

@@ -9,10 +9,9 @@
 #include "bolt.h"
 #include "client.h"
 #include "store/backup.h"
+#include "store/head.h"
 
 #define HEAD_SIZE	512
-#define LMDB_MAGIC	0xbeefc0de
-#define LMDB_AT_MAGIC	(sizeof(size_t) + 8)
 #define TAR_AT_MAGIC	257
 
 /* Returns the path as one word for a shell. */
@@ -99,13 +98,13 @@ static void refuse_packed(const char *path, const uint8_t *head)
 
 static enum file_kind kind_of(const char *path, const uint8_t *head)
 {
-	const uint32_t lmdb = LMDB_MAGIC;
-
 	if (bolt_has_magic((struct bytes){ head, HEAD_SIZE }))
 		return FILE_OF_ETCD;
 	if (begins_with(head, BACKUP_MAGIC))
 		return FILE_SAVED;
-	if (!memcmp(head + LMDB_AT_MAGIC, &lmdb, sizeof(lmdb)))
+	if (head_report_other_format(path))
+		exit(EXIT_FAILED);
+	if (head_is_lmdb(head))
 		return FILE_STORE;
 	refuse_packed(path, head);
 	die(EXIT_FAILED,

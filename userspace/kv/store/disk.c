@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "dead.h"
+#include "head.h"
 #include "lack.h"
 #include "layers.h"
 #include "pack.h"
@@ -851,7 +852,7 @@ bool disk_is_sound(const char *path)
 	pid_t child;
 	int status;
 
-	if (!stat(path, &st) && !st.st_size)
+	if ((!stat(path, &st) && !st.st_size) || head_report_other_format(path))
 		return false;
 	errno = posix_spawn(&child, "/proc/self/exe", NULL, NULL, words, environ);
 	if (errno)
