@@ -1,31 +1,55 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Makes one call fail, by LD_PRELOAD. If $FAULTS/write or $FAULTS/flush is a link to the number of
- * an error, the next such call for store.mdb removes the link, and fails with that error.
+ * Makes one call fail, by LD_PRELOAD. If $FAULTS/CALL is a link to the number of an error, the next
+ * such call removes the link, and fails with that error. CALL is "memfd" for LMDB's lock file, or
+ * "write", "flush" or "root" for the steps of a commit to store.mdb.
  */
 #define _GNU_SOURCE
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
-static bool fails(int fd, const char *call)
+static bool take_fault(const char *call)
 {
-	char link[PATH_MAX], file[PATH_MAX] = "", number[16] = "";
+	char link[PATH_MAX], number[16] = "";
 
-	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
-	if (readlink(link, file, sizeof(file) - 1) < 0 || strcmp(basename(file), "store.mdb"))
-		return false;
 	snprintf(link, sizeof(link), "%s/%s", getenv("FAULTS"), call);
 	if (readlink(link, number, sizeof(number) - 1) < 0 || unlink(link))
 		return false;
 	errno = (int)strtol(number, NULL, 10);
 	return true;
+}
+
+static bool fails(int fd, const char *call)
+{
+	char link[PATH_MAX], file[PATH_MAX] = "";
+
+	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+	if (readlink(link, file, sizeof(file) - 1) < 0 || strcmp(basename(file), "store.mdb"))
+		return false;
+	return take_fault(call);
+}
+
+int memfd_create(const char *name, unsigned int flags)
+{
+	if (!strcmp(name, "lmdb-lock") && take_fault("memfd"))
+		return -1;
+	return (int)syscall(SYS_memfd_create, name, flags);
+}
+
+ssize_t pwrite(int fd, const void *bytes, size_t length, off_t at)
+{
+	if (fcntl(fd, F_GETFL) & O_DSYNC && fails(fd, "root"))
+		return -1;
+	return pwritev(fd, &(struct iovec){ (void *)bytes, length }, 1, at);
 }
 
 int fdatasync(int fd)

@@ -2,7 +2,9 @@
 """A full disk ends no server. E17"""
 
 import concurrent.futures
+import errno
 import json
+import os
 import pathlib
 import random
 import resource
@@ -11,7 +13,7 @@ import signal
 
 import ktap
 from crowd import PREFIX, fill, heap, name
-from gateway import Gateway
+from gateway import PATIENCE, Gateway
 from ktap import wait_for
 from room import MIB, compact, finish, flush, own_disks, put, resize, size, state, use_up
 from servers import Group, Server, ask, preload, refuses
@@ -147,8 +149,8 @@ def first_start_waits_for_room() -> None:
         server.file.unlink()
         resize(server, MIB)
         use_up(server)
-        # The second start has room for LMDB's lock, and for half of an empty file.
-        for free in 0, 20 << 10:
+        # The second start has room for half of an empty file.
+        for free in 0, 4 << 10:
             leave(server, free)
             server.start(ready=False)
             await_full(server)
@@ -178,6 +180,64 @@ def load_outlasts_a_lack_that_the_free_space_does_not_show() -> None:
             assert count(server) == 100
 
 
+def shared_mappings(server: Server) -> str:
+    lines = pathlib.Path(f"/proc/{server.process.pid}/maps").read_text().splitlines()
+    return "\n".join(line for line in lines if " rw-s " in line)
+
+
+def lock_file_is_in_memory_and_a_crash_leaves_only_the_store() -> None:
+    """A write to a mapping of a full btrfs raises SIGBUS."""
+    with Group(1) as group:
+        server = group[1]
+        flush(server)
+        for _ in range(2):
+            assert "memfd:lmdb-lock" in shared_mappings(server)
+            assert str(server.data) not in shared_mappings(server)
+            server.call("Defragment")
+        second = Server(group, 1, 0)
+        second.log = second.log.with_suffix(".second")
+        second.launch()
+        assert second.process.wait(PATIENCE) == 1 and "another paxos-kv uses it" in second.said()
+        server.stop(signal.SIGKILL)
+        assert os.listdir(server.data) == ["store.mdb"] and "in memory" not in server.said()
+
+
+def start_with_faults(server: Server) -> None:
+    home = server.data.parent
+    server.launch(prefix=[*preload(home, "faults.c"), f"FAULTS={home}",
+                          "ASAN_OPTIONS=verify_asan_link_order=0"])
+    wait_for(server.is_ready)
+
+
+def lock_file_on_the_disk_is_reported() -> None:
+    with Group(1, start=False) as group:
+        server = group[1]
+        server.data.with_name("memfd").symlink_to(str(errno.EPERM))
+        start_with_faults(server)
+        assert "-lock in memory: Operation not permitted" in server.said()
+        assert str(server.data) in shared_mappings(server)
+        server.call("Put", key=b"a")
+        server.stop()
+        assert os.listdir(server.data) == ["store.mdb"]
+
+
+def commit_without_room_for_its_root_is_tried_again() -> None:
+    with Group(1) as group:
+        server, fault = group[1], group[1].data.with_name("root")
+        server.stop()
+        start_with_faults(server)
+        for number in range(3):
+            fault.symlink_to(str(errno.ENOSPC))
+            last = server.call("Put", key=name(number))["header"]["revision"]
+            server.call("Compact", revision=last, physical=True)
+            assert not fault.is_symlink()
+        fault.symlink_to(str(errno.EIO))
+        server.call("Put", key=name(3))
+        assert server.process.wait(PATIENCE) == 1 and "Input/output error" in server.said()
+        server.start()
+        assert count(server) == 4 and "rebuilding" not in server.said()
+
+
 def physical_compaction_waits_for_the_file() -> None:
     with concurrent.futures.ThreadPoolExecutor() as pool, Group(1, log_size="128M") as group:
         server, gate = group[1], pathlib.Path(group.dir.name, "store.mdb")
@@ -203,5 +263,6 @@ ktap.run([
     full_server_is_rebuilt_after_a_trim,
     full_server_stops_applying_and_says_once_that_it_has_recovered, first_start_waits_for_room,
     load_outlasts_a_lack_that_the_free_space_does_not_show,
-    physical_compaction_waits_for_the_file,
+    lock_file_is_in_memory_and_a_crash_leaves_only_the_store, lock_file_on_the_disk_is_reported,
+    commit_without_room_for_its_root_is_tried_again, physical_compaction_waits_for_the_file,
 ])

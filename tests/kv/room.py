@@ -155,7 +155,7 @@ def stored_file_of_an_unfinished_compaction_opens():
             [(name(number), b"new" if number < 10 else b"old") for number in range(50)]
 
 
-def full_disk_refuses_a_defragment_and_delays_a_start():
+def full_disk_refuses_a_defragment_and_allows_a_start():
     with own_disks() as group:
         server = group[1]
         fill(server, 2000, 1000)
@@ -172,11 +172,8 @@ def full_disk_refuses_a_defragment_and_delays_a_start():
         server.call("Put", key=b"a", value=b"kept")
         server.stop()
         use_up(server)
-        server.launch()
-        wait_for(lambda: "No space left" in server.said())
-        wait_for(lambda: sorted(os.listdir(server.data)) == ["other", "store.mdb"])
-        resize(server, 9 * MIB)
-        wait_for(server.is_ready)
+        server.start()
+        assert sorted(os.listdir(server.data)) == ["other", "store.mdb"]
         assert server.call("Range", key=b"a")["kvs"][0]["value"] == b"kept"
 
 
@@ -259,7 +256,7 @@ if __name__ == "__main__":
               compaction_goes_on_after_a_crash_and_before_a_defragment,
               defragment_behind_a_compaction_outlasts_its_call,
               stored_file_of_an_unfinished_compaction_opens,
-              full_disk_refuses_a_defragment_and_delays_a_start,
+              full_disk_refuses_a_defragment_and_allows_a_start,
               slow_watch_keeps_no_values_of_other_keys,
               slow_watch_of_all_keys_takes_disk_until_that_is_short,
               answer_that_takes_no_more_disk_keeps_its_values,

@@ -256,9 +256,7 @@ static void open_store(void)
 	unlink(paths[NEW]);
 	if (stat(paths[STORE], &own) && errno == ENOENT)
 		return files_start_anew();
-	/* The check of the file takes too long to be repeated in vain. */
-	open_lack = disk_lack_to_open(paths[STORE]);
-	if (open_lack || take_store_from(read_sound_file, &r))
+	if (take_store_from(read_sound_file, &r))
 		return;
 	open_lack = r.lack;
 	if (open_lack)

@@ -118,6 +118,10 @@ static int freeze(int fd, void *data)
 	(void)fd;
 	(void)data;
 	frozen = store_freeze(server.store);
+	if (!frozen) {
+		commit_end();
+		frozen = store_freeze(server.store);
+	}
 	return 0;
 }
 

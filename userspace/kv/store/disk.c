@@ -53,6 +53,7 @@ enum purpose { TO_WRITE, TO_READ, TO_CHECK };
 struct disk {
 	const char *path;	/* for messages; it belongs to the caller */
 	MDB_env *env;
+	MDB_env *broken;	/* an earlier one for this file, which a snapshot may be reading */
 	MDB_dbi dbi;
 	MDB_txn *txn;		/* reads the last commit that has settled */
 	MDB_cursor *cursor;
@@ -87,6 +88,7 @@ struct writing {
 	MDB_cursor *cursor;
 	struct label last;	/* the highest label at its beginning */
 	size_t size;		/* of the file then */
+	size_t base;		/* number of the last commit then */
 	uint64_t total;		/* becomes &disk.total */
 	int lack;		/* 0 = each write has had room */
 };
@@ -411,6 +413,10 @@ struct disk *disk_reopen(const struct disk *d, struct position *at)
 
 	*again = (struct disk){ .path = d->path, .env = d->env, .dbi = d->dbi };
 	env_get(again->env);
+	again->broken = d->broken;
+	again->write_lack = d->broken ? d->write_lack : 0;
+	if (again->broken)
+		env_get(again->broken);
 	begin_reading(again);
 	*at = read_position(again);
 	again->plan.flushed.at = *at;
@@ -427,6 +433,8 @@ void disk_close(struct disk *d)
 	mdb_cursor_close(d->cursor);
 	mdb_txn_abort(d->txn);
 	env_put(d->env);
+	if (d->broken)
+		env_put(d->broken);
 	free(d);
 }
 
@@ -454,6 +462,7 @@ static struct writing write_begin(struct disk *d)
 	MDB_val value;
 
 	must(d, mdb_txn_begin(d->env, NULL, 0, &w.txn));
+	w.base = mdb_txn_id(w.txn) - 1;
 	must(d, mdb_cursor_open(w.txn, d->dbi, &w.cursor));
 	move(d, w.cursor, MDB_LAST, &w.last, &value);
 	lack_begin();
@@ -467,6 +476,21 @@ static bool had_room(struct writing *w, int rc)
 	if (!w->lack)
 		must(w->disk, rc);
 	return !rc;
+}
+
+/*
+ * With copy-on-write, even the root needs room. The next commit overwrites the pages of this one,
+ * so neither the page cache nor the disk may have the root that has failed.
+ */
+static void confirm_old_root(const struct writing *w, int fd)
+{
+	MDB_envinfo info;
+
+	if (fdatasync(fd))
+		must(w->disk, errno);
+	must(w->disk, mdb_env_info(w->disk->env, &info));
+	if (info.me_last_txnid != w->base)
+		must(w->disk, w->lack);
 }
 
 /* Commits, or gives back the room that the transaction has taken. */
@@ -483,6 +507,8 @@ static bool write_end(struct writing *w)
 	if (!w->lack)
 		return true;
 	must(d, mdb_env_get_fd(d->env, &fd));
+	if (env_is_broken(d->env))
+		confirm_old_root(w, fd);
 	if (w->size && disk_size(d) > w->size && ftruncate(fd, (off_t)w->size) && !is_lack(errno))
 		must(d, errno);
 	return false;
@@ -552,6 +578,10 @@ static void aim_at(struct disk *d, struct stop goal)
 
 void disk_seal(struct disk *d, struct position at, uint32_t version, bool holds_dead)
 {
+	if (d->broken && !env_is_shared(d->broken)) {
+		env_put(d->broken);
+		d->broken = NULL;
+	}
 	layers_drop(&d->sealed, d->sealed.count);
 	d->sealed = layers_share(&d->edits);
 	d->is_narrowed = false;
@@ -685,7 +715,7 @@ static void write_changes(struct writing *w, const struct place *dead, size_t co
 		write_edit(w, e->label, e->record);
 }
 
-bool disk_write(struct disk *d)
+static bool write_sealed(struct disk *d)
 {
 	const struct place *dead = dead_sorted(&d->dead);
 	const size_t count = places_count(&d->dead.pass);
@@ -702,20 +732,43 @@ bool disk_write(struct disk *d)
 	return !w.lack;
 }
 
+/* The table of readers lacks those of a broken environment, so no commit may run beside them. */
+bool disk_write(struct disk *d)
+{
+	return !d->broken && write_sealed(d);
+}
+
 void disk_pack(struct disk *d, struct pack *p)
 {
 	pack_step(p, d->env, &d->sealed, &d->dead);
 }
 
-void disk_swap(struct disk *d, struct pack *p)
+/* Returns the earlier environment. */
+static MDB_env *change_env(struct disk *d, MDB_env *env)
 {
 	MDB_env *earlier = d->env;
 
 	mdb_cursor_close(d->cursor);
 	mdb_txn_abort(d->txn);
-	d->env = p->env;
-	p->env = earlier;
+	d->env = env;
 	begin_reading(d);
+	return earlier;
+}
+
+void disk_swap(struct disk *d, struct pack *p)
+{
+	p->env = change_env(d, p->env);
+}
+
+static void settle_unwritten(struct disk *d)
+{
+	MDB_env *env = NULL;
+
+	plan_fail(&d->plan, d->write_lack);
+	if (!env_is_broken(d->env))
+		return;
+	must(d, env_open_again(&env, d->env));
+	d->broken = change_env(d, env);
 }
 
 static void settle_written(struct disk *d)
@@ -733,7 +786,7 @@ static void settle_written(struct disk *d)
 void disk_settle(struct disk *d)
 {
 	if (d->write_lack)
-		plan_fail(&d->plan, d->write_lack);
+		settle_unwritten(d);
 	else
 		settle_written(d);
 	layers_drop(&d->sealed, d->sealed.count);
@@ -871,20 +924,28 @@ bool disk_is_sound(const char *path)
 /* The transaction may have a commit that has not settled. Its edits then hide equal records. */
 struct frozen *disk_freeze(struct disk *d, struct buffer dead)
 {
-	struct frozen *f = allocate(sizeof(*f));
+	struct frozen *f;
+	MDB_txn *txn;
+	const int rc = mdb_txn_begin(d->env, NULL, MDB_RDONLY, &txn);
 
+	if (rc == MDB_PANIC) {
+		buffer_free(&dead);
+		return NULL;
+	}
+	must(d, rc);
+	f = allocate(sizeof(*f));
+	f->txn = txn;
 	f->disk = d;
 	f->dead = dead;
 	buffer_add(&f->dead, d->dead.queue.data, d->dead.queue.length);
 	f->edits = layers_share(&d->edits);
-	must(d, mdb_txn_begin(d->env, NULL, MDB_RDONLY, &f->txn));
 	env_get(d->env);
 	return f;
 }
 
 bool disk_is_frozen(const struct disk *d)
 {
-	return env_is_shared(d->env);
+	return env_is_shared(d->env) || (d->broken && env_is_shared(d->broken));
 }
 
 static bool save_record(const struct label *label, struct bytes record, void *file)
@@ -975,7 +1036,8 @@ const char *disk_load(struct disk *d, FILE *file)
 		mdb_txn_abort(w.txn);
 	else if (!write_end(&w))
 		why = strerror(w.lack);
-	disk_settle(d);
+	if (!w.lack)
+		disk_settle(d);
 	d->plan.lack = w.lack;
 	buffer_free(&record);
 	return why;

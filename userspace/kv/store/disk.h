@@ -60,8 +60,6 @@ uint32_t label_minor(const struct label *label);
  * answer (E17). A lack is ENOSPC, EDQUOT or EFBIG. disk_open() then returns NULL and sets errno.
  */
 struct disk *disk_open(const char *path, struct position *at);
-/* Returns the lack that opening an existing file would meet, or 0. It does not read the file. */
-int disk_lack_to_open(const char *path);
 /* Opens a file that no server writes, and changes nothing in its directory. */
 struct disk *disk_open_to_read(const char *path);
 /* Opens the last commit of @d once more. Only one of the two may commit from then on. */
@@ -125,7 +123,8 @@ bool disk_is_sound(const char *path);
 
 /*
  * Fixes the present records, except for the changes at the places in @dead, which it takes.
- * disk_save() writes them as a snapshot and frees @f, in any thread.
+ * disk_save() writes them as a snapshot and frees @f, in any thread. The result may be NULL
+ * between a disk_write() that lacks room and disk_settle().
  */
 struct frozen *disk_freeze(struct disk *d, struct buffer dead);
 /* Until then, LMDB reuses no page that a commit frees. */

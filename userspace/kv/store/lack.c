@@ -8,7 +8,7 @@
 
 #include "lack.h"
 
-static __thread bool has_flushed;
+static __thread bool flush_has_failed;
 
 /*
  * mdb_txn_commit() writes pages, flushes them, and writes the root. Its result does not say which
@@ -17,9 +17,11 @@ static __thread bool has_flushed;
 __attribute__((weak, visibility("default"))) int fdatasync(int fd)
 {
 	__typeof__(fdatasync) *next = dlsym(RTLD_NEXT, __func__);
+	const int rc = next ? next(fd) : (int)syscall(SYS_fdatasync, fd);
 
-	has_flushed = true;
-	return next ? next(fd) : (int)syscall(SYS_fdatasync, fd);
+	if (rc)
+		flush_has_failed = true;
+	return rc;
 }
 
 bool is_lack(int error)
@@ -29,13 +31,13 @@ bool is_lack(int error)
 
 void lack_begin(void)
 {
-	has_flushed = false;
+	flush_has_failed = false;
 	errno = 0;
 }
 
 int lack_of(int rc)
 {
-	if (has_flushed)
+	if (flush_has_failed)
 		return 0;
 	/* LMDB makes up EIO for a short write, with which the kernel gives out the last room. */
 	if (rc == EIO && errno != EIO)

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Tells a lack of room from other failures of LMDB. After a failed flush, the kernel may have
- * dropped pages and yet let the next flush succeed. So only a failure before the flush counts
- * (E17).
+ * dropped pages and yet let the next flush succeed. So a failed flush never counts (E17).
  */
 #ifndef KV_LACK_H
 #define KV_LACK_H

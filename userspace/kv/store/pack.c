@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Opening a file of LMDB, and copying one. The values keep their checksums. */
 #include <errno.h>
-#include <fcntl.h>
 #include <lmdb.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -9,40 +8,18 @@
 #include <unistd.h>
 
 #include "dead.h"
-#include "lack.h"
 #include "layers.h"
+#include "lock_file.h"
 #include "pack.h"
 
 #define PACK_STEP	(8 * MIB)
 #define SPARE_ROOM	(64 * MIB)	/* that the copy leaves to the commits, at most */
-#define LOCK_SIZE	(16 * KIB)	/* more than LMDB needs, so it does not extend the file */
 
 struct step {
 	MDB_dbi dbi;
 	MDB_txn *from, *to;
 	MDB_cursor *cursor;
 };
-
-/* LMDB writes this file through a mapping, where a hole on a full disk raises SIGBUS. */
-static int allocate_lock(const char *path)
-{
-	const int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-	const int rc = fd < 0 ? errno : posix_fallocate(fd, 0, LOCK_SIZE);
-
-	if (fd >= 0)
-		close(fd);
-	return rc;
-}
-
-int disk_lack_to_open(const char *path)
-{
-	char *lock = text_of("%s-lock", path);
-	const int rc = allocate_lock(lock);
-
-	unlink(lock);
-	free(lock);
-	return is_lack(rc) ? rc : 0;
-}
 
 /*
  * No flag may weaken the flush of a commit (E17). MDB_NOTLS lets another thread end the transaction
@@ -52,20 +29,45 @@ int env_open(MDB_env **env, const char *path, bool writes)
 {
 	const unsigned int flags = writes ? MDB_NOTLS | MDB_NORDAHEAD : MDB_RDONLY | MDB_NOLOCK;
 	int rc = mdb_env_create(env);
-	char *lock;
 
 	if (rc)
 		return rc;
 	mdb_env_set_userctx(*env, allocate(sizeof(unsigned int)));
 	env_get(*env);
-	lock = text_of("%s-lock", path);
-	rc = (writes ? allocate_lock(lock) : 0) ? : mdb_env_set_mapsize(*env, MAP_SIZE) ? :
+	rc = (writes ? lock_file_begin(path) : 0) ? : mdb_env_set_mapsize(*env, MAP_SIZE) ? :
 	     mdb_env_open(*env, path, MDB_NOSUBDIR | flags, 0600);
-	/* Only this process uses the table of readers, and it must not pass to a renamed file. */
 	if (writes)
-		unlink(lock);
-	free(lock);
+		lock_file_end();
 	return rc;
+}
+
+/* The file may have lost its name. Only mdb_dbi_open() gives an environment its order of keys. */
+int env_open_again(MDB_env **env, MDB_env *earlier)
+{
+	MDB_txn *txn = NULL;
+	MDB_dbi dbi;
+	char *path;
+	int rc, fd;
+
+	rc = mdb_env_get_fd(earlier, &fd);
+	if (rc)
+		return rc;
+	path = text_of("/proc/self/fd/%d", fd);
+	rc = env_open(env, path, true) ? : mdb_txn_begin(*env, NULL, MDB_RDONLY, &txn) ? :
+	     mdb_dbi_open(txn, NULL, 0, &dbi);
+	mdb_txn_abort(txn);
+	free(path);
+	return rc;
+}
+
+bool env_is_broken(MDB_env *env)
+{
+	MDB_txn *txn;
+	const int rc = mdb_txn_begin(env, NULL, MDB_RDONLY, &txn);
+
+	if (!rc)
+		mdb_txn_abort(txn);
+	return rc == MDB_PANIC;
 }
 
 void env_get(MDB_env *env)

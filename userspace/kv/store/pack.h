@@ -33,6 +33,9 @@ const char *pack_error(int failure);
 
 /* For disk.c. An environment is closed by the last of its users, in any thread. */
 int env_open(struct MDB_env **env, const char *path, bool writes);
+int env_open_again(struct MDB_env **env, struct MDB_env *earlier);
+/* After a commit has failed to write its root, LMDB begins no further transaction. */
+bool env_is_broken(struct MDB_env *env);
 void env_get(struct MDB_env *env);
 void env_put(struct MDB_env *env);
 bool env_is_shared(struct MDB_env *env);

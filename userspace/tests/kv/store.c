@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The store of paxos-kv, without a group. A test's name begins with its rule in spec/kv.rst. */
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <lmdb.h>
@@ -10,6 +11,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include "plain.h"
@@ -37,6 +39,18 @@ int sync_file_range(int fd, off64_t at, off64_t length, unsigned int flags)
 	check(fd >= 0 && !at && !length && flags & SYNC_FILE_RANGE_WRITE);
 	steps++;
 	return 0;
+}
+
+static bool root_lacks_room;
+
+/* LMDB writes the root through a descriptor of its own, which has O_DSYNC. */
+ssize_t pwrite(int fd, const void *bytes, size_t length, off_t at)
+{
+	if (root_lacks_room && fcntl(fd, F_GETFL) & O_DSYNC) {
+		errno = ENOSPC;
+		return -1;
+	}
+	return pwritev(fd, &(struct iovec){ (void *)bytes, length }, 1, at);
 }
 
 /* The store calls this function instead of LMDB's. */
@@ -574,6 +588,43 @@ static void e17_a_commit_has_only_what_was_sealed(void)
 	r->store = store_open(disk_open(r->path, &at));
 	check(at.instance == sealed->last.instance && at.lineage == 77);
 	check(replicas_agree(r, sealed));
+}
+
+static void e17_a_root_without_room_harms_neither_file_nor_snapshot(void)
+{
+	struct replica *r = begin(), *whole = replica_open("b"), *early = replica_open("c");
+	struct replica *loaded = replica_open("d");
+	struct disk *d = r->store->disk;
+	const int fd = memfd_create("snapshot", 0);
+	struct frozen *frozen;
+	struct position at;
+	int i;
+
+	fill(r, 0, 60);
+	fill(whole, 0, 60);
+	fill(early, 0, 60);
+	frozen = store_freeze(r->store);
+	store_seal(r->store, (struct position){ r->last.instance });
+	root_lacks_room = true;
+	check(!disk_write(d) && !store_freeze(r->store));
+	root_lacks_room = false;
+	disk_settle(d);
+	/* These commits would reuse the pages of the snapshot. */
+	for (i = 60; i < 360; i += 60) {
+		fill(r, i, i + 60);
+		fill(whole, i, i + 60);
+	}
+	check(disk_lack(d) == ENOSPC && disk_is_sound(r->path) && replicas_agree(r, whole));
+	check(!save_to_fd(frozen, fd) && !lseek(fd, 0, SEEK_SET));
+	replica_commit(r);
+	check(!disk_lack(d) && !disk_unflushed(d) && disk_is_sound(r->path));
+	replica_reopen(r);
+	check(replicas_agree(r, whole));
+	store_close(loaded->store);
+	d = disk_open(loaded->path, &at);
+	check(!load_from_fd(d, fd) && !close(fd));
+	loaded->store = store_open(d);
+	check(replicas_agree(loaded, early));
 }
 
 static void e8_a_large_snapshot_is_loaded_in_several_commits(void)
@@ -1475,6 +1526,7 @@ int main(void)
 	run(e16_history_is_bounded_by_revisions_and_by_bytes);
 	run(e17_a_commit_is_flushed_and_a_crash_loses_only_the_rest);
 	run(e17_a_commit_has_only_what_was_sealed);
+	run(e17_a_root_without_room_harms_neither_file_nor_snapshot);
 	run(e17_the_file_has_the_state_of_its_position_whichever_attempts_fail);
 	run(e17_futile_attempts_take_no_memory);
 	run(e17_a_compaction_soon_after_another_makes_room);
