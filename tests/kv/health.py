@@ -5,8 +5,10 @@ import json
 import signal
 import struct
 import subprocess
+import time
 
 import ktap
+from crowd import Crowd
 from gateway import Gateway
 from ktap import wait_for
 from servers import Etcd, Group, refuses
@@ -83,6 +85,42 @@ def server_that_is_not_ready_is_a_fault():
         works(group)
 
 
+def stall_ends_without_clients_and_probes_append_nothing():
+    """The node has no quorum, and loses the Put when it is stopped."""
+    with Group() as group:
+        server = group[3]
+        group.depose(3)
+        revision = server.call("Put", key=b"a")["header"]["revision"]
+        group.cut(3)
+        refuses(14, None, server.call, "Put", key=b"lost")
+        wait_for(lambda: "the log takes no entries" in server.said())
+        group.stop(3)
+        group.act("start", 3)
+        group.heal(3)
+        wait_for(lambda: server.is_ready("/health"))
+        assert server.said().count("takes no entries") == 1
+        assert server.said().count("takes entries again") == 1
+        assert server.call("Range", key=b"lost")["header"]["revision"] == revision
+        works(group)
+        before = group.prefix(3)
+        for _ in range(20):
+            assert server.is_ready("/health")
+            time.sleep(0.1)
+        assert group.prefix(3) == before
+
+
+def queue_that_never_empties_is_no_stall():
+    with Group(1, log_size="128M") as group, Crowd(group[1].url, 4) as crowd:
+        end = time.monotonic() + 8
+        while time.monotonic() < end:
+            older = {call for connection in crowd for call in connection.calls.values()}
+            for connection in crowd * 100:
+                connection.call("Put", {"key": b"a"})
+            crowd.read_until(lambda call: call.ended or call not in older)
+            assert group[1].is_ready("/health")
+        assert "takes no entries" not in group[1].said()
+
+
 def file_of_another_lmdb_format_is_named_and_kept():
     """The heads are those of LMDB 1.0, of 32 bits, and of a big-endian host."""
     heads = {"another version": struct.pack("=QQHHIII", 0, 0, 0, 8, 0, 0xbeefc0de, 3),
@@ -107,4 +145,5 @@ def file_of_another_lmdb_format_is_named_and_kept():
 
 
 ktap.run([full_store_is_an_alarm_that_holds_up_no_restart, unfinished_import_is_a_fault,
-          server_that_is_not_ready_is_a_fault, file_of_another_lmdb_format_is_named_and_kept])
+          server_that_is_not_ready_is_a_fault, stall_ends_without_clients_and_probes_append_nothing,
+          queue_that_never_empties_is_no_stall, file_of_another_lmdb_format_is_named_and_kept])

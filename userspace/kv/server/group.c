@@ -416,6 +416,7 @@ void group_step(void)
 		position = log_position();
 	if (!server.log)
 		return;
+	stall_note_position(position.instance);
 	read_info();
 	confirmed = reads_confirmed(&silence);
 	if (confirmed && !server.caught_up) {

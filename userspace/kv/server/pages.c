@@ -53,6 +53,8 @@ static void send_health(struct call *call, const char *failure)
 
 	if (reason == error_text(ERR_NO_LEADER))
 		reason = "RAFT NO LEADER";
+	if (!reason && stall_is_seen() && !has_parameter(call, "serializable", "true"))
+		reason = STALLED;
 	if (!reason && certificate_validity() == CERTIFICATE_INVALID &&
 	    !has_parameter(call, "exclude", "CERTIFICATE"))
 		reason = "ALARM CERTIFICATE: it has expired, or is not valid yet";

@@ -9,7 +9,7 @@
 #define RENEW	RENEW_CERTIFICATE "; if the server does not take them, its log says why"
 
 enum state {
-	WORKS, IMPORTING, NOT_READY, LEADERLESS, CORRUPT, FULL, SHORT_OF_ROOM,
+	WORKS, IMPORTING, NOT_READY, LEADERLESS, STALL, CORRUPT, FULL, SHORT_OF_ROOM,
 	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, OUT_OF_DATE, NEAR_EXPIRY,
 };
 
@@ -23,6 +23,9 @@ static const struct {
 		"wait for \"paxos-kv --import\", repeat it, or run \"paxos-kv --drop-import\"" },
 	[NOT_READY] = { PAXOSNL_HEALTH_FAULT, "is not ready: ", WAIT },
 	[LEADERLESS] = { PAXOSNL_HEALTH_FAULT, "gets no answer from a leader", WAIT },
+	[STALL] = { PAXOSNL_HEALTH_FAULT, "finds that " STALLED,
+		"run \"paxosctl cluster status\", and look for a disk that hangs or a full log; the server then goes on by itself"
+	},
 	[DELETED] = { PAXOSNL_HEALTH_FAULT, "writes the deleted store.mdb anew in ",
 		"do not stop the server; if this lasts, see its log, and " FREE },
 	[REPLACED] = { PAXOSNL_HEALTH_FAULT, "would not find its own store.mdb at a start in ",
@@ -85,6 +88,8 @@ static enum state state_of(const char *trouble)
 		return trouble == error_text(ERR_IMPORTING) ? IMPORTING : NOT_READY;
 	if (reads_silence() >= LEADERLESS_TIME)
 		return LEADERLESS;
+	if (stall_is_seen())
+		return STALL;
 	if (has_alarm(KV__ALARM__TYPE__CORRUPT))
 		return CORRUPT;
 	if (has_alarm(KV__ALARM__TYPE__NOSPACE))

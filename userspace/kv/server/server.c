@@ -58,6 +58,7 @@ static void tick(void)
 	certificate_tick();
 	group_tick();
 	commands_tick();
+	stall_tick();
 	time_out_waiting_calls();
 	health_tick();
 	locks_tick();

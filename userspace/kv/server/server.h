@@ -20,6 +20,7 @@
 #define LOAD_TURN	(SECOND / 100)	/* between two turns while a store is read */
 #define REQUEST_TIME	(7 * SECOND)	/* for which a request waits for the group */
 #define LEADERLESS_TIME	(3 * SECOND)	/* without a barrier, the leader counts as lost */
+#define STALLED		"the log takes no entries, so writes time out"
 
 struct server_options {
 	const char *group;
@@ -55,6 +56,10 @@ struct server {
 	bool has_work;			/* a command may be due */
 	bool is_refused;		/* the log has refused a command, and applied none since */
 	bool awaits_purge;		/* a call waits until the file has lost its dead records */
+	struct {
+		uint64_t instance;	/* the last one that was seen */
+		unsigned int ticks;	/* since a command began to wait for a later one */
+	} stall;
 	struct server_counts counts;
 	void (*meanwhile)(void);	/* a turn without the group, while a store is read */
 	char complaint[512];		/* the last one about the group */
@@ -88,6 +93,12 @@ const char *group_trouble(void);
 bool has_alarm(Kv__Alarm__Type type);
 /* @trouble is that of group_trouble(); @only_news ignores a change of its text */
 void report_health(const char *trouble, bool only_news);
+
+/* stall.c */
+/* Commands have waited in vain, and the log has not moved since. */
+bool stall_is_seen(void);
+void stall_note_position(uint64_t instance);
+void stall_tick(void);
 
 /* room.c */
 /* The least disk_room() at which the server does not warn. */
