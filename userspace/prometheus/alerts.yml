@@ -78,8 +78,11 @@ groups:
         annotations:
           summary: "Node {{ $labels.member }} of {{ $labels.group }} has another key."
 
+      # A rolling reboot may change the leader once for each voter.
       - alert: PaxosLeaderChanges
-        expr: changes(paxos_leader_ballot[15m]) > 3
+        expr: >-
+          changes(paxos_leader_ballot[15m]) > 3
+          unless changes(paxos_leader_ballot[30m]) <= max_over_time(paxos_voters[30m])
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.group }} keeps electing: check the links, or raise the timeout."

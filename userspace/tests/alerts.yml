@@ -119,6 +119,38 @@ tests:
           - {labels: '{alertname="PaxosLeaderChanges"}', value: 1}
           - {labels: '{alertname="PaxosSendFails"}', value: 1}
 
+  - name: five hosts reboot in turn, each while it leads
+    interval: 1m
+    input_series:
+      - series: paxos_leader_ballot{group="g",job="east",instance="a"}
+        values: 1+0x9 stale 2 3 3 4 4 5 5 6+0x20
+      - {series: 'paxos_voters{group="g",job="east",instance="a"}', values: 5+0x9 stale 5+0x27}
+      - series: paxos_leader_ballot{group="g",job="west",instance="e"}
+        values: 1+0x9 2 2 3 3 4 4 5 5 stale _ 6+0x18
+      - series: paxos_voters{group="g",job="west",instance="e"}
+        values: 5+0x17 stale 0 5+0x18
+    promql_expr_test:
+      - expr: count_over_time(ALERTS[40m])
+        eval_time: 38m
+        exp_samples: []
+
+  - name: the leader of five hosts flaps, fast in one group and slowly in another
+    interval: 1m
+    input_series:
+      - {series: 'paxos_leader_ballot{group="g"}', values: 1+1x30}
+      - {series: 'paxos_voters{group="g"}', values: 5+0x30}
+      - {series: 'paxos_leader_ballot{group="h"}', values: 1x2 2x2 3x2 4x2 5x2 6x2 7x2}
+      - {series: 'paxos_voters{group="h"}', values: 5+0x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="PaxosLeaderChanges"}', value: 1}
+      - expr: *firing
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="PaxosLeaderChanges"}', value: 2}
+
   - name: one group lags, and one waits for a snapshot
     interval: 1m
     input_series:
