@@ -54,6 +54,7 @@ struct paxos_trimming {
  * @secret: the group has encrypted at some time, so @pool may hold secret values
  * @dead: true if the group is being deleted; a dead group runs no more steps, and nothing arms its
  *	timer
+ * @disk_full: the journal has failed for lack of space
  * @armed: time of the next tick in ms, 0 = none
  * @offline: a group is offline while it has not loaded its state from its journal. An offline group
  *	has no members and runs no steps. This field is a constant text that says why the group is
@@ -113,6 +114,7 @@ struct paxos_group {
 	u64 eighth;
 	bool secret;
 	bool dead;
+	bool disk_full;
 	u64 armed;
 	const char *offline;
 	u64 write_at;

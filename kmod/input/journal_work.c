@@ -108,6 +108,7 @@ static void store_stay_offline(struct paxos_group *group, const char *why, int e
 	spin_lock_bh(&group->lock);
 	WRITE_ONCE(group->offline, why);
 	group->core.hold = PAXOS_HOLD_FAILED;
+	group->disk_full = store_of(group)->file.full;
 	spin_unlock_bh(&group->lock);
 	if (err != -ENODEV)
 		pr_err("group %s: %s (%pe)\n", group->name, why, ERR_PTR(err));
@@ -234,6 +235,7 @@ static int store_write(struct journal_store *store)
 	/* A log may use the new length once both superblocks have it. */
 	if (!err && j->supers == 1)
 		group->journal_size = paxos_ring_bytes(&j->ring);
+	group->disk_full = store->file.full;
 	paxos_histogram_add(&group->write_time, ended - began);
 	spin_unlock_bh(&group->lock);
 	trace_paxos_journal(group->id, block, n, err, group->core.config.node);

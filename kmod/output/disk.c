@@ -137,6 +137,11 @@ static int disk_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes
 	return disk_transfer(f, ITER_DEST, f->buf, f->pages, block, n);
 }
 
+static bool is_lack_of_space(int err)
+{
+	return err == -ENOSPC || err == -EDQUOT;
+}
+
 static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 {
 	struct paxos_file *f = container_of(disk, struct paxos_file, disk);
@@ -153,6 +158,7 @@ static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 	if (f->ahead)
 		end_scan(f);
 	err = disk_transfer(f, ITER_SOURCE, f->buf, f->pages, block, n);
+	f->full = is_lack_of_space(err);
 	if (S_ISREG(inode->i_mode)) {
 		f->written = true;
 		queue_delayed_work(touch_queue, &f->touch, TOUCH_DELAY);
@@ -224,11 +230,12 @@ static int touch_last(struct paxos_file *f)
 
 static int disk_flush(struct paxos_disk *disk)
 {
-	struct file *file = container_of(disk, struct paxos_file, disk)->file;
-	const struct cred *old = override_creds(file->f_cred);
-	const int err = vfs_fsync(file, 0);
+	struct paxos_file *f = container_of(disk, struct paxos_file, disk);
+	const struct cred *old = override_creds(f->file->f_cred);
+	const int err = vfs_fsync(f->file, 0);
 
 	revert_creds(old);
+	f->full = is_lack_of_space(err);
 	return err;
 }
 

@@ -18,6 +18,7 @@ struct netlink_ext_ack;
  * @touch: changes the times a while after a write
  * @latest: the latest time of change that the file has had before a touch, in seconds
  * @written: the journal is a regular file, and has been written
+ * @full: the last write or flush has failed for lack of space
  * @cancel: points to &paxos_group.dead; if that flag is set, every read fails. Without this check,
  *	a deleted group could go on reading a long journal for minutes.
  * @ahead: buffer for long reads, NULL = none
@@ -30,6 +31,7 @@ struct paxos_file {
 	struct delayed_work touch;
 	time64_t latest;
 	bool written;
+	bool full;
 	const bool *cancel;
 	struct paxos_read_ahead *ahead;
 	u8 *buf;

@@ -248,6 +248,9 @@ static int put_queue_dropped(struct sk_buff *skb, const struct paxos_group *grou
 	return paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_QUEUE_DROPPED, paxos_timer_elapsed(at));
 }
 
+static const char why_full[] =
+	"a write to the journal has failed for lack of space: free space, then restart the group";
+
 static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_core *core = &group->core;
@@ -256,6 +259,8 @@ static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 
 	if (paxos_core_hangs(core))
 		why = "a write to the journal has not ended for seconds: check the disk";
+	else if (core->hold == PAXOS_HOLD_FAILED && group->disk_full)
+		why = why_full;
 	if (nla_put_u32(skb, PAXOS_A_GROUP_STATE, shown_state(group)) ||
 	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_MEMBERSHIP,
 				     core->membership.version) ||

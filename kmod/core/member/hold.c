@@ -265,7 +265,7 @@ const char *paxos_hold_why(const struct paxos_core *core)
 		[PAXOS_HOLD_CLONED] =
 		"this machine was cloned or restored while it ran: stop the group and start it again",
 		[PAXOS_HOLD_FAILED] =
-		"a write to the journal has failed: repair the disk, then stop the group and start it again",
+		"a write to the journal has failed: fix the cause that dmesg names, then stop the group and start it again",
 	};
 
 	if (core->volatile_store && core->hold == PAXOS_HOLD_CLONED)
