@@ -170,9 +170,11 @@ static void check_room(const struct host *h, const struct report *r)
 	const uint64_t rebuild = h->shares_disk ? 2 * w.state - old : w.state;
 	const bool requested = shows(r, SYMPTOM_SAVE_ROOM) && h->files.request.exists;
 	const bool calm = h->app.running && !h->app.work;
+	const bool no_inodes = trims && lacks_inodes(h);
+	const bool read_only = trims && !writable && !no_inodes;
 
-	expect(is_fault(r, SYMPTOM_READ_ONLY), trims && !writable, trims && !writable,
-	       "a read-only disk");
+	expect(is_fault(r, SYMPTOM_READ_ONLY), read_only, read_only, "a read-only disk");
+	expect(is_fault(r, SYMPTOM_TRIM_INODES), no_inodes, no_inodes, "a disk without inodes");
 	expect(is_fault(r, SYMPTOM_TRIM_ROOM),
 	       writable && (!can_write(h) || (w.kind == APP_SAVING && free < old)),
 	       writable && free < MIB + (h->files.durable ? 0 : old), "a disk too full for a trim");

@@ -15,6 +15,12 @@ uint64_t free_bytes(const struct host *h)
 	return h->free - MIN(h->free, used);
 }
 
+/* On every second host, a disk that has space and takes no new file has run out of inodes. */
+bool lacks_inodes(const struct host *h)
+{
+	return h->read_only && h->node % 2 == 0 && free_bytes(h) >= MIB + w.state;
+}
+
 /* Does the disk take a small file? */
 bool can_write(const struct host *h)
 {
@@ -151,7 +157,8 @@ struct node_facts host_facts(const struct host *h)
 		.needs_snapshot = h->needs_snapshot, .retired = w.retired && !h->trim,
 		.has_position = h->files.durable, .has_sessions = true, .copied = h->files.copied,
 		.disk = {
-			.read_only = h->read_only, .has_store = h->shares_disk,
+			.read_only = h->read_only && !lacks_inodes(h),
+			.lacks_inodes = lacks_inodes(h), .has_store = h->shares_disk,
 			.free = free_bytes(h), .snapshot = h->files.snapshot ? w.state : 0,
 		},
 	};

@@ -87,6 +87,7 @@ static void follow_symptom(struct host *h, enum symptom_kind kind, uint64_t numb
 		h->unreadable = READS_ALL;
 		break;
 	case SYMPTOM_READ_ONLY:
+	case SYMPTOM_TRIM_INODES:
 		h->read_only = false;
 		break;
 	case SYMPTOM_SAVES_MUCH:

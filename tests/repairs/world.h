@@ -221,6 +221,7 @@ void application_tick(struct host *h);
 
 uint64_t speed_of(const struct host *h);
 uint64_t free_bytes(const struct host *h);
+bool lacks_inodes(const struct host *h);
 bool can_write(const struct host *h);
 uint64_t lacks_room(const struct host *h, uint64_t bytes);
 bool reaches(const struct host *from, const struct host *to);

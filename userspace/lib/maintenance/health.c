@@ -221,6 +221,8 @@ static void judge_room(const struct node_facts *f, struct health_verdict *verdic
 		fault(verdict, SYMPTOM_READ_ONLY, 0);
 	else if (room.free < trim)
 		fault(verdict, SYMPTOM_TRIM_ROOM, trim);
+	else if (f->disk.lacks_inodes)
+		fault(verdict, SYMPTOM_TRIM_INODES, ROOM_INODES);
 	else if (room.store)
 		judge_room_for_copies(f, verdict);
 }

@@ -18,6 +18,7 @@ struct underway {
 /* The file system of the node's directory. The numbers are bytes. */
 struct disk_facts {
 	bool read_only;
+	bool lacks_inodes;	/* fewer than ROOM_INODES are free */
 	bool has_store;		/* the application's files are there too */
 	uint64_t free;		/* UINT64_MAX = not known */
 	uint64_t free_for_root;

@@ -7,6 +7,7 @@
 
 /* For the sessions, the position and the other small files of a node. */
 #define ROOM_SMALL_FILES	(256 * 1024)
+#define ROOM_INODES		8
 
 struct room {
 	uint64_t free;		/* UINT64_MAX = not known */

@@ -29,6 +29,8 @@ struct disk_facts space_read_disk(const struct store *st, uint64_t device)
 	if (statvfs(st->dir, &fs))
 		return d;
 	d.read_only = fs.f_flag & ST_RDONLY;
+	/* A file system without a limit, such as btrfs, counts no inodes at all. */
+	d.lacks_inodes = fs.f_files && fs.f_favail < ROOM_INODES;
 	if (fs.f_blocks) {
 		d.free = (uint64_t)fs.f_bavail * fs.f_frsize;
 		d.free_for_root = (uint64_t)fs.f_bfree * fs.f_frsize;

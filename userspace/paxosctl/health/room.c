@@ -14,6 +14,10 @@ void tell_room(struct health *h)
 	found_symptom(h, SYMPTOM_TRIM_ROOM, IS_NO_ROOM, 0,
 		      "the next trim needs %" PRIu64 " free bytes in %s",
 		      s[SYMPTOM_TRIM_ROOM].number, dir);
+	if (found_symptom(h, SYMPTOM_TRIM_INODES, IS_NO_ROOM, 0,
+			  "the next trim needs %" PRIu64 " free inodes in %s",
+			  s[SYMPTOM_TRIM_INODES].number, dir))
+		h->finding[h->count - 1].remedy = "delete files on that file system; see \"df -i\"";
 	found_symptom(h, SYMPTOM_SAVE_ROOM, IS_NO_ROOM, 0, "%s %" PRIu64 " more free bytes in %s",
 		      s[SYMPTOM_SAVE_ROOM].severity == SEVERITY_FAULT ?
 		      "a copy of the state is needed, and takes" :
