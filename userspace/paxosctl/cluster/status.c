@@ -19,6 +19,7 @@
 
 #include "cluster.h"
 #include "health/health.h"
+#include "netlink/nl.h"
 #include "overview.h"
 #include "peer/census.h"
 #include "trim/trim.h"
@@ -134,6 +135,7 @@ static void question_begin(struct ctl *ctl, struct inquiry *q, uint32_t i, int b
 static int inquiry_begin(struct ctl *ctl, struct inquiry *q, const char *name, int busy)
 {
 	const int error = store_init(&q->st, ctl->nl, name) ? : survey_begin(&q->sv, &q->st);
+	uint64_t members;
 	uint32_t i;
 
 	if (error && !(group_is_gone(error) && health_expects(ctl, name))) {
@@ -147,9 +149,10 @@ static int inquiry_begin(struct ctl *ctl, struct inquiry *q, const char *name, i
 		return EXIT_DONE;
 	q->census = (struct census){ ctl->nl, name };
 	census_look(&q->census);
-	for_each_index(i, q->sv.listed)
+	members = q->sv.listed & (q->sv.voters | ~q->sv.leaving);
+	for_each_index(i, members)
 		question_begin(ctl, q, i, busy, ask_member);
-	for_each_index(i, q->sv.listed | 1ull << q->self)
+	for_each_index(i, members | 1ull << q->self)
 		question_begin(ctl, q, i, busy, ask_copy);
 	return EXIT_DONE;
 }
@@ -181,10 +184,14 @@ static struct row *view_add(struct view *v, uint32_t i, const struct paxosnl_add
 static int view_member_cb(const struct paxosnl_member *m, void *view)
 {
 	struct view *v = view;
-	struct row *r = view_add(v, m->node - 1, &m->address, m->role);
 	struct paxosnl_member_status status = { .size = sizeof(status) };
 	const bool votes = m->role == PAXOS_ROLE_VOTER;
+	struct row *r;
 
+	/* The kernel keeps a removed voter as a learner until that node knows of its removal. */
+	if (!votes && v->q->st.nl->member_leaves)
+		return 0;
+	r = view_add(v, m->node - 1, &m->address, m->role);
 	if (r->status && r->status->age && health_drop_passing(r->status))
 		r->status->age = STATUS_NONE;
 	if (m->stranger)

@@ -64,11 +64,12 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 	struct look *s = data;
 	struct health *h = s->h;
 
-	if (votes || !h->st.nl->member_leaves) {
-		h->members |= 1ull << (node - 1);
-		h->voters |= (uint64_t)votes << (node - 1);
-		h->silent |= (uint64_t)silent << (node - 1);
-	}
+	/* A removed host needs no remedy. */
+	if (!votes && h->st.nl->member_leaves)
+		return 0;
+	h->members |= 1ull << (node - 1);
+	h->voters |= (uint64_t)votes << (node - 1);
+	h->silent |= (uint64_t)silent << (node - 1);
 	/* A replayed HELLO can look like a second host with the member's id. */
 	if (member->twins)
 		found_warning(h, IS_TWINS, 0, "two hosts use the id of node %u: stop one of them",
@@ -92,7 +93,7 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 	if (votes)
 		check_voter(s, member);
 	/* A host is a learner until it has run its "backup restore" or "cluster join". */
-	else if (silent && !h->st.nl->member_leaves && h->stored && h->st.group.voters < 3)
+	else if (silent && h->stored && h->st.group.voters < 3)
 		found_warning(h, IS_FEW_VOTERS, node,
 			      "the group cannot do without any voter, and has no message from learner node");
 	return 0;
@@ -139,7 +140,7 @@ void check_tcp(struct health *h)
 		return;
 	h->closed = ask_closed(st, sv.member, sv.up);
 	lacks_source = h->closed && state_lacks_source(st, h->closed);
-	for_each_index(i, h->closed) {
+	for_each_index(i, h->closed & h->members) {
 		m = &sv.member[i];
 		stops = lacks_source || (store_needs_answers(st) && m->role == PAXOS_ROLE_VOTER);
 		if (sandbox_root()) {
