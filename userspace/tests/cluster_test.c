@@ -68,9 +68,18 @@ static void journal_in_memory_names_the_option(void)
 	check(failed_with(journal_provide("no-such-directory/j", 1 << 20, &made), "journal PATH"));
 }
 
+static void only_a_missing_device_counts_as_detached(void)
+{
+	check(disk_is_detached("/dev/disk/by-id/no-such-disk"));
+	check(!disk_is_detached("/dev/null"));
+	check(!disk_is_detached("/no-such-mount/g.journal"));
+	check(!disk_is_detached(""));
+}
+
 int main(void)
 {
 	run(unknown_host_may_be_a_mistyped_option);
 	run(journal_in_memory_names_the_option);
+	run(only_a_missing_device_counts_as_detached);
 	return finish();
 }

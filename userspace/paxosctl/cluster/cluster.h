@@ -72,6 +72,26 @@ void cluster_journal(const char *name, char path[PATH_MAX]);
 int cluster_install(struct ctl *ctl, struct stored *s);
 int cluster_join(struct ctl *ctl, int argc, char **argv);
 
+/* disk.c */
+
+/* Is the journal a device that is not attached? This waits for no disk. */
+bool disk_is_detached(const char *journal);
+
+/* Refuse a place for a new journal that is not mounted, or that the service could not use. */
+int disk_check_place(struct ctl *ctl, const char *journal);
+
+/* Refuse to go on with the journal of the stored node @s if its disk fails or hangs. */
+int disk_check_journal(struct ctl *ctl, const struct stored *s);
+
+/* Refuse to go on if the disk of the nodes' directories hangs. */
+int disk_check_directory(void);
+
+/*
+ * Give the stored node @s an empty journal at @path, and stop it. The old journal is neither read
+ * nor changed. The caller holds stored_lock().
+ */
+int disk_replace(struct ctl *ctl, struct stored *s, const char *path);
+
 /* move.c */
 
 int cluster_move(struct ctl *ctl, int argc, char **argv);

@@ -25,6 +25,7 @@
  * @node: this host's node, 0 = find it
  * @local: its private address, NULL = find it if needed
  * @journal: path of its journal, empty = the default
+ * @replace: the operator gives up a stored journal that has another path
  * @fresh: this run has stored the configuration
  * @kept: the host had the key before
  * @made: this run has made the journal's file
@@ -33,6 +34,7 @@ struct join {
 	uint32_t node;
 	const char *local;
 	char journal[PATH_MAX];
+	bool replace;
 	bool fresh;
 	bool kept;
 	bool made;
@@ -100,9 +102,9 @@ static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
 		return rc;
 	if (!*j->journal)
 		cluster_journal(name, j->journal);
-	/* With another directory, the service is not the unit. */
-	rc = mount_check(j->journal) ? :
-	     getenv("PAXOS_CONFIG_DIR") ? EXIT_DONE : mount_check_lasting(ctl, j->journal);
+	rc = disk_check_place(ctl, j->journal);
+	if (!rc && j->replace)
+		rc = journal_check_unused(j->journal, group_log_size(&s->spec.group));
 	if (rc)
 		return rc;
 	if (s->joining != j->node)
@@ -125,6 +127,18 @@ static bool has_other_local(const struct stored *own, const char *local)
 			 !address_equal(&want, have));
 }
 
+static bool has_other_journal(const struct stored *own, const struct join *j)
+{
+	return *j->journal && strcmp(j->journal, own->spec.journal);
+}
+
+/* A file that is missing may only be unmounted, so that takes the operator's word. */
+static bool replaces_journal(const struct stored *own, const struct join *j)
+{
+	return has_other_journal(own, j) && *own->spec.journal &&
+	       (j->replace || disk_is_detached(own->spec.journal));
+}
+
 /* Replace the group file @s by the stored configuration, which must be of the same node. */
 static int read_own(struct stored *s, const struct join *j)
 {
@@ -144,9 +158,10 @@ static int read_own(struct stored *s, const struct join *j)
 	else if (node && node != own.spec.group.node)
 		fail("this host has a group \"%s\" with another node, %u: add \"node %u\" to go on as that node",
 		     name, own.spec.group.node, own.spec.group.node);
-	else if (*j->journal && strcmp(j->journal, own.spec.journal))
-		fail("this host has a group \"%s\" with another journal, \"%s\": leave out \"journal\" to go on with that one",
-		     name, own.spec.journal);
+	else if (has_other_journal(&own, j) && !replaces_journal(&own, j))
+		fail("this host has a group \"%s\" with another journal, \"%s\": leave out \"journal\" to go on with that one%s",
+		     name, own.spec.journal,
+		     *own.spec.journal ? ", or add \"replace\" if it is lost for good" : "");
 	else if (has_other_local(&own, j->local))
 		fail("this host has a group \"%s\" with another local address: change that with \"paxosctl cluster move %s HOST local ADDR\"",
 		     name, name);
@@ -179,6 +194,9 @@ static int provide_journal(struct ctl *ctl, const struct stored *s, struct join 
 
 	if (runs && group.state != PAXOS_STATE_FAILED)
 		return EXIT_DONE;
+	if (!rc && !j->fresh && disk_is_detached(s->spec.journal))
+		return fail("the journal's device \"%s\" is gone: attach it, or add \"journal PATH\" with the name of its replacement",
+			    s->spec.journal);
 	rc = rc ? : mount_check(s->spec.journal);
 	if (!rc && runs)
 		rc = remove_failed(ctl, s->spec.name);
@@ -309,6 +327,16 @@ static int enable_service(struct ctl *ctl)
 	return fail("cannot enable paxosd.service: %s", said);
 }
 
+static int replace_journal(struct ctl *ctl, struct stored *s, const struct join *j)
+{
+	const int rc = disk_replace(ctl, s, j->journal);
+
+	/* The old journal may have had a log. */
+	if (!rc)
+		mark_drop(s->spec.name);
+	return rc;
+}
+
 static int install(struct ctl *ctl, struct stored *s, struct join *j)
 {
 	const char *name = s->spec.name;
@@ -319,7 +347,9 @@ static int install(struct ctl *ctl, struct stored *s, struct join *j)
 		return EXIT_USAGE;
 	rc = cluster_tidy(ctl, name) ? : replace_untried_key(ctl, s, j) ? :
 	     stored_exists(name) ? read_own(s, j) : store_first(ctl, s, j);
-	rc = rc ? : provide_journal(ctl, s, j);
+	if (!rc)
+		rc = has_other_journal(s, j) ? replace_journal(ctl, s, j) :
+					       provide_journal(ctl, s, j);
 	/* The lost journal may have had a log. */
 	if (j->made && !j->fresh)
 		mark_drop(name);
@@ -410,6 +440,20 @@ static int check_alone(const struct stored *s, bool alone)
 	return EXIT_DONE;
 }
 
+/* This comes before the lock, which a command that waits for a hung disk would never release. */
+static int check_disk(struct ctl *ctl, const char *name, const struct join *j)
+{
+	struct stored own;
+	int rc;
+
+	if (!stored_exists(name))
+		return EXIT_DONE;
+	rc = stored_read_keyless(name, &own);
+	if (rc)
+		return rc;
+	return has_other_journal(&own, j) ? disk_check_directory() : disk_check_journal(ctl, &own);
+}
+
 int cluster_join(struct ctl *ctl, int argc, char **argv)
 {
 	bool wait = false, alone = false, founded;
@@ -418,6 +462,7 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 	struct join j = { .node = 0 };
 	struct arg args[] = {
 		{ "journal", ARG_PATH, j.journal },
+		{ "replace", ARG_FLAG, &j.replace },
 		{ "node", ARG_U32, &j.node, false, 1, PAXOS_NODE_MAX },
 		{ "local", ARG_TEXT, &j.local, false, 1, ADDRESS_MAX },
 		{ "wait", ARG_FLAG, &wait },
@@ -428,8 +473,11 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 	const char *name = s.spec.name;
 	int rc;
 
-	rc = args_path(argc, argv, args, ARRAY_SIZE(args)) ? : stored_read_shared(*argv, &s) ? :
-	     check_alone(&s, alone) ? : ctl_open(ctl);
+	rc = args_path(argc, argv, args, ARRAY_SIZE(args));
+	if (!rc && j.replace && !*j.journal)
+		rc = fail("\"replace\" needs \"journal PATH\" with the place of the new journal");
+	rc = rc ? : stored_read_shared(*argv, &s) ? : check_alone(&s, alone) ? : ctl_open(ctl) ? :
+	     check_disk(ctl, name, &j);
 	if (rc)
 		return rc;
 	founded = s.founded;

@@ -107,6 +107,7 @@ int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t ro
 int do_journal(struct ctl *ctl, int argc, char **argv);
 int journal_for_group(struct paxosnl_group *group);
 int journal_provide(const char *path, uint64_t log_size, bool *made);
+int journal_check_unused(const char *path, uint64_t log_size);
 bool journal_owner(const char *path, uint32_t *id, uint32_t *node);
 bool journal_belongs(int fd, uint32_t id, uint32_t node);
 int journal_wait_closed(struct paxosnl *nl, const char *name, const char *path);

@@ -414,6 +414,37 @@ int journal_provide(const char *path, uint64_t log_size, bool *made)
 	return rc;
 }
 
+/* Refuse @path unless it is free, a blank device, or a journal that no node has used. */
+int journal_check_unused(const char *path, uint64_t log_size)
+{
+	struct journal j;
+	bool blank, valid;
+	int rc;
+
+	if (access(path, F_OK) && errno == ENOENT)
+		return EXIT_DONE;
+	rc = journal_open(&j, path, O_RDONLY);
+	if (rc)
+		return rc;
+	blank = j.device && journal_is_blank(&j);
+	valid = !blank && !paxos_ring_open(&j.ring, &j.reader);
+	close(j.fd);
+	if (blank)
+		return EXIT_DONE;
+	if (!valid)
+		fail("\"%s\" is not empty, or cannot be read: use another path, or destroy its content with \"paxosctl journal create ... force\"",
+		     path);
+	else if (j.ring.node)
+		fail("\"%s\" has a journal of node %u of the group with id %u, which may be an old copy: use an empty disk or a new file",
+		     path, j.ring.node, j.ring.group);
+	else if (paxos_ring_bytes(&j.ring) < paxos_ring_least(log_size))
+		fail("journal \"%s\" is too short: this log-size needs %" PRIu64 " bytes", path,
+		     (uint64_t)paxos_ring_least(log_size));
+	else
+		return EXIT_DONE;
+	return EXIT_REFUSED;
+}
+
 static void journal_print(struct print *p, const struct journal *j,
 			  const struct paxos_journal_node *node)
 {

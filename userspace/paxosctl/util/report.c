@@ -27,7 +27,6 @@
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
-#define DISK_HANGS_MS	5000
 
 static bool is_open;
 

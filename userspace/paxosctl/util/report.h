@@ -96,6 +96,8 @@ struct disk_report {
 	int not_known;		/* likewise, if it could not reach the journal */
 };
 
+#define DISK_HANGS_MS		5000
+
 /* The service's check hangs with its probe, so the readers of its reports add this finding. */
 #define DISK_HANGS_ID		"disk-hangs"
 #define DISK_HANGS_TEXT		"a probe of the journal's disk has not ended for seconds"

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The journal's disk in "cluster join": the check of the old one, and the change to a new one. */
+#include <dirent.h>
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cluster.h"
+#include "config/mounts.h"
+#include "group/group.h"
+#include "health/probe.h"
+#include "peer/census.h"
+#include "snapshot/snapshot.h"
+#include "util/report.h"
+
+#define NEW_PATH	"if it is lost, add \"journal PATH replace\" with a place on a new disk"
+
+bool disk_is_detached(const char *journal)
+{
+	return !strncmp(journal, "/dev/", strlen("/dev/")) && access(journal, F_OK) &&
+	       errno == ENOENT;
+}
+
+int disk_check_place(struct ctl *ctl, const char *journal)
+{
+	const int rc = mount_check(journal);
+
+	/* With another directory, the service is not the unit. */
+	return rc || getenv("PAXOS_CONFIG_DIR") ? rc : mount_check_lasting(ctl, journal);
+}
+
+/* The probes return the errno of a disk that fails, or 0. */
+static int probe_open_journal(const void *data)
+{
+	const struct paxosnl_group *group = data;
+	const struct disk_result result = probe_journal(group->name, group);
+
+	return result.state == DISK_FAILS ? result.error : 0;
+}
+
+/* The start of the node reports any error, so only a hang matters. */
+static int probe_closed_journal(const void *path)
+{
+	uint32_t id, node;
+
+	journal_owner(path, &id, &node);
+	return 0;
+}
+
+/* Likewise. Reading the entries spares the later lookups the disk. */
+static int probe_directory(const void *path)
+{
+	DIR *dir = opendir(path);
+
+	if (!dir)
+		return 0;
+	while (readdir(dir))
+		;
+	fsync(dirfd(dir));
+	closedir(dir);
+	return 0;
+}
+
+/*
+ * Returns the result of @probe, ETIMEDOUT if it hangs, or a negative errno if it cannot run. The
+ * child may outlive the command, so it keeps no descriptor that a caller may be reading.
+ */
+static int run_in_time(int (*probe)(const void *data), const void *data)
+{
+	int ends[2], error = 0;
+	pid_t child;
+
+	if (pipe(ends))
+		return -errno;
+	child = fork();
+	if (!child) {
+		dup2(ends[1], STDIN_FILENO);
+		syscall(SYS_close_range, STDIN_FILENO + 1, ~0u, 0);
+		error = probe(data);
+		_exit(write(STDIN_FILENO, &error, sizeof(error)) < 0);
+	}
+	if (child < 0)
+		error = -errno;
+	close(ends[1]);
+	if (!error && !poll(&(struct pollfd){ ends[0], POLLIN }, 1, DISK_HANGS_MS))
+		error = ETIMEDOUT;
+	else if (!error && read(ends[0], &error, sizeof(error)) >= 0)
+		waitpid(child, NULL, 0);
+	close(ends[0]);
+	return error;
+}
+
+int disk_check_journal(struct ctl *ctl, const struct stored *s)
+{
+	const char *name = s->spec.name, *journal = s->spec.journal;
+	struct paxosnl_group group;
+	bool runs;
+	int error;
+	const int rc = cluster_find(ctl, name, &group, &runs);
+
+	if (rc || !*journal || sandbox_root())
+		return rc;
+	if (!runs || !group.journal_file || group.state == PAXOS_STATE_FAILED)
+		error = run_in_time(probe_closed_journal, journal);
+	else if (group_cause(ctl->nl, &group) == PAXOS_CAUSE_JOURNAL_HANGS)
+		error = ETIMEDOUT;
+	else
+		error = run_in_time(probe_open_journal, &group);
+	if (error < 0)
+		return fail("cannot probe \"%s\": %s", journal, strerror(-error));
+	if (!error)
+		return EXIT_DONE;
+	if (error == ETIMEDOUT)
+		fail("the journal's disk hangs, see \"dmesg\": " NEW_PATH);
+	else
+		fail("the journal's disk fails (%s): " NEW_PATH ", or run \"paxosctl group stop %s\" before the new disk gets the path \"%s\"",
+		     strerror(error), name, journal);
+	return EXIT_REFUSED;
+}
+
+int disk_check_directory(void)
+{
+	const char *path = store_root();
+	const int error = run_in_time(probe_directory, path);
+
+	if (error < 0)
+		return fail("cannot probe \"%s\": %s", path, strerror(-error));
+	if (!error)
+		return EXIT_DONE;
+	fail("the disk of \"%s\" hangs, and the node needs that directory: put it on a new disk first",
+	     path);
+	return EXIT_REFUSED;
+}
+
+static bool has_other_voter(const struct stored *s)
+{
+	uint32_t i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		if (s->member[i].node && s->member[i].role == PAXOS_ROLE_VOTER)
+			return true;
+	return false;
+}
+
+/* A node that does not run cannot tell whether the others have a quorum. */
+static int check_spare(struct ctl *ctl, const struct stored *s, bool *runs)
+{
+	const char *name = s->spec.name;
+	struct census c = { ctl->nl, name };
+	const int rc = cluster_find(ctl, name, &c.group, runs);
+
+	if (rc)
+		return rc;
+	if (s->founded && !has_other_voter(s)) {
+		fail("group \"%s\" has no other voter that could give a new journal the log: bring the old journal back, or restore a backup",
+		     name);
+		return EXIT_REFUSED;
+	}
+	if (!*runs || !c.group.has_identity)
+		return EXIT_DONE;
+	if (!census_look(&c))
+		census_ask_journals(&c, c.facts.present.nodes | c.facts.pending.nodes);
+	if (census_watch(&c))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	if (margin_spares(&c.facts, nodes_only(c.group.node)))
+		return EXIT_DONE;
+	fail("the other voters of \"%s\" are no working quorum, so this node may have the last copy of the log: see \"paxosctl cluster status %s\", and fix them first",
+	     name, name);
+	return EXIT_REFUSED;
+}
+
+/* A job of the service that hangs on the old disk blocks the jobs for the new one. */
+static void note_hung_service(struct ctl *ctl, const char *name)
+{
+	struct opening opening;
+
+	if (report_read_disk(name).began || report_read_opening(name, &opening))
+		note(ctl, "the service may still wait for the old disk: run \"systemctl restart paxosd\"");
+}
+
+/* Do not wait until the kernel has closed the old journal, because its disk may hang. */
+static int switch_journal(struct ctl *ctl, struct stored *s, const char *path, bool runs)
+{
+	const char *name = s->spec.name;
+	char old[PATH_MAX];
+	int rc = runs ? group_remove(ctl, name, NULL) : EXIT_DONE;
+
+	if (rc)
+		return rc;
+	memcpy(old, s->spec.journal, sizeof(old));
+	snprintf(s->spec.journal, sizeof(s->spec.journal), "%s", path);
+	rc = stored_write(s);
+	if (rc)
+		return rc;
+	note(ctl, "the journal \"%s\" is given up, and must not be used again", old);
+	note_hung_service(ctl, name);
+	return EXIT_DONE;
+}
+
+/*
+ * Only an unused journal gives the node a new incarnation. With an old copy of its journal, the
+ * node could vote against promises that it has forgotten. P8
+ *
+ * The configuration changes last, so the node keeps the old journal if the new one cannot be made.
+ */
+int disk_replace(struct ctl *ctl, struct stored *s, const char *path)
+{
+	const uint64_t log_size = group_log_size(&s->spec.group);
+	bool made = false, runs;
+	int rc = disk_check_place(ctl, path) ? : journal_check_unused(path, log_size) ? :
+		 journal_provide(path, log_size, &made);
+
+	if (rc)
+		return rc;
+	rc = check_spare(ctl, s, &runs);
+	if (rc && made)
+		unlink(path);
+	return rc ? : switch_journal(ctl, s, path, runs);
+}
