@@ -14,6 +14,7 @@
 #include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/paxos_wire.h>
 #include <linux/tcp.h>
 #include <net/if.h>
 #include <poll.h>
@@ -36,6 +37,12 @@
 #define TCP_HELLO_MS	100	/* ms to wait for a valid hello, see tcp_make_room() */
 #define TCP_SERVERS	64	/* maximum number of connections; each has its own process */
 #define TCP_STRANGERS	4	/* further connections, for hosts at no member's address */
+
+/*
+ * A path may drop long packets without an ICMP error. With this segment size, a packet is no longer
+ * than one with a datagram of PAXOS_WIRE_MAX bytes, because TCP's header has 12 bytes more.
+ */
+#define TCP_SEGMENT	(PAXOS_WIRE_MAX - 12)
 
 union tcp_address {
 	struct sockaddr any;
@@ -120,15 +127,32 @@ static int tcp_take_path(int fd, int family, const struct paxosnl_path *path)
 	return tcp_mark(fd, family, path);
 }
 
+/*
+ * Make a socket whose packets pass wherever the module's datagrams do. The handshake announces the
+ * segment size, so it also binds a peer of an older release.
+ */
+static int tcp_socket(int family)
+{
+	const int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	if (fd < 0)
+		return -errno;
+	tcp_set(fd, IPPROTO_TCP, TCP_MAXSEG, TCP_SEGMENT);
+	/* Like the module, let a narrower tunnel fragment the packets. */
+	if (family == AF_INET)
+		tcp_set(fd, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DONT);
+	return fd;
+}
+
 /* Make a socket. Its connections end about half a minute after the other host has failed. */
 static int tcp_bind(const struct paxosnl_address *address, uint16_t port,
 		    const struct paxosnl_path *path)
 {
-	const int fd = socket(address->family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	const int fd = tcp_socket(address->family);
 	const union tcp_address local = tcp_address(address, port);
 
 	if (fd < 0)
-		return -errno;
+		return fd;
 	tcp_set(fd, SOL_SOCKET, SO_REUSEADDR, 1);
 	tcp_set(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
 	tcp_set(fd, IPPROTO_TCP, TCP_KEEPIDLE, TCP_SILENT_S);
@@ -189,9 +213,9 @@ int tcp_peer_address(int fd, struct paxosnl_address *address)
 /* Like tcp_bind(), at any address. */
 static int tcp_bind_anywhere(int family, const struct paxosnl_path *path)
 {
-	const int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	const int fd = tcp_socket(family);
 
-	return fd < 0 ? -errno : path && tcp_take_path(fd, family, path) ? tcp_fail(fd) : fd;
+	return fd >= 0 && path && tcp_take_path(fd, family, path) ? tcp_fail(fd) : fd;
 }
 
 /* Begin a connection. The socket never blocks. */
