@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "check.h"
+#include "util/counters.h"
 
 /*
  * Report a fault if no message has come from the leader for this time, in ms. On the leader, report
@@ -154,15 +155,8 @@ void check_address(struct health *h)
 
 static int drops_cb(const struct paxosnl_counter *counter, void *sum)
 {
-	static const char * const bad[] = {
-		"drop-auth", "drop-tag", "drop-address", "drop-checksum", "drop-identity",
-		"drop-no-memory", "send-no-route", "send-no-memory",
-	};
-	size_t i;
-
-	for (i = 0; i < ARRAY_SIZE(bad); i++)
-		if (!strcmp(counter->name, bad[i]))
-			*(uint64_t *)sum += counter->value;
+	if (counter_warns_health(counter->name))
+		*(uint64_t *)sum += counter->value;
 	return 0;
 }
 
