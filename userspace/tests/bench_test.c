@@ -222,6 +222,148 @@ static void rare_loss_counts_only_without_another_cause(void)
 	check(verdict(&far) == VERDICT_NETWORK);
 }
 
+static void repairs_without_missing_datagrams_are_no_loss(void)
+{
+	struct figures f = group_of(3, 100, 100);
+
+	f.repairs = 20;
+	f.p99 = 5000;
+	f.unconfirmed = 15;
+	check(verdict(&f) == VERDICT_LOSS);
+	f.unconfirmed = 16;
+	check(verdict(&f) == VERDICT_STALLS);
+	f.p99 = f.median;
+	f.p999 = 5000;
+	check(verdict(&f) == VERDICT_STALLS);
+}
+
+static void leader_confirms_loss_by_unanswered_heartbeats(void)
+{
+	struct traffic t = { { [OUT_HEARTBEAT] = 600, [IN_HEARTBEAT] = 580 }, .heartbeat = 10000 };
+	struct figures near = group_of(3, 100, 100), far = group_of(3, 90000, 100);
+
+	near.repairs = 20;
+	far.repairs = 20;
+	check(bench_unconfirmed_repairs(&near, &t) == 2);
+	check(bench_unconfirmed_repairs(&far, &t) == 20);
+	t.has_learner = true;
+	check(bench_unconfirmed_repairs(&near, &t) == 20);
+	t.has_learner = false;
+	t.has_absent_voter = true;
+	check(bench_unconfirmed_repairs(&near, &t) == 20);
+}
+
+static void late_answer_to_a_read_confirms_no_loss(void)
+{
+	struct traffic t = { { [OUT_BARRIER] = 1016, [IN_BARRIER] = 1000 } };
+	struct figures f = group_of(3, 100, 100);
+
+	f.leader = 2;
+	f.reads = true;
+	f.repairs = 16;
+	check(bench_unconfirmed_repairs(&f, &t) == 0);
+	f.release = RELEASE(0, 5);
+	check(bench_unconfirmed_repairs(&f, &t) == 16);
+	f.release = RELEASE(0, 6);
+	t.count[DROP_STALE] = 16;
+	check(bench_unconfirmed_repairs(&f, &t) == 16);
+}
+
+static void follower_confirms_loss_by_gaps_and_unanswered_repairs(void)
+{
+	struct traffic t = { { [IN_SUBMIT] = 30 } };
+	struct figures f = group_of(3, 100, 100);
+
+	f.leader = 2;
+	f.repairs = 30;
+	check(bench_unconfirmed_repairs(&f, &t) == 30);
+	t.count[OUT_LEARN] = 12;
+	check(bench_unconfirmed_repairs(&f, &t) == 18);
+	t.count[IN_SUBMIT] = 10;
+	check(bench_unconfirmed_repairs(&f, &t) == 10);
+	f.fast = true;
+	check(bench_unconfirmed_repairs(&f, &t) == 18);
+	f.repairs = UNMEASURED;
+	check(bench_unconfirmed_repairs(&f, &t) == 0);
+}
+
+/* In three seconds, the group stalls three times for 300 ms. */
+static struct figures stalling_group(void)
+{
+	struct figures f = group_of(3, 100, 100);
+
+	f.time = 3000000;
+	f.commit += 15000;
+	f.held = 30000;
+	f.queued = f.held;
+	f.mean += 45000;
+	f.p99 = 290000;
+	f.slowest = 300000;
+	return f;
+}
+
+static void stalls_are_blamed_on_the_disk_only_if_its_writes_match(void)
+{
+	const uint64_t squares = 3 * 300000ULL * 300000;
+	struct figures f = stalling_group();
+
+	check(verdict(&f) == VERDICT_STALLS);
+	f.flush_squares = squares;
+	check(verdict(&f) == VERDICT_DISK_STALLS);
+	f.flush_squares = squares / 10;
+	check(verdict(&f) == VERDICT_STALLS);
+	f.flush_squares = squares * 10;
+	check(verdict(&f) == VERDICT_STALLS);
+	f.flush_squares = squares;
+	f.reads = true;
+	check(verdict(&f) == VERDICT_STALLS);
+}
+
+static void steady_overload_is_no_stall(void)
+{
+	struct figures f = stalling_group();
+
+	f.median = f.mean * 2 / 3;
+	check(verdict(&f) == VERDICT_LOAD);
+}
+
+/* The module's probes wait for 12 of the 20 ms that a value takes. */
+static void narrow_link_is_no_distance(void)
+{
+	struct figures f = group_of(2, 12000, 100);
+
+	f.size = 20000;
+	delay(&f, 8000, 0);
+	check(verdict(&f) == VERDICT_DISTANCE_OR_WIDTH);
+	f.voter[1].idle_trip = 200;
+	check(has_parts(&f, 200, 100, 19800 + WORK, WAKING) && verdict(&f) == VERDICT_LONG_VALUES);
+	f.voter[1].idle_trip = 11000;
+	check(has_parts(&f, 12000, 100, 8000 + WORK, WAKING) && verdict(&f) == VERDICT_NETWORK);
+}
+
+static void queue_on_the_path_is_no_distance(void)
+{
+	struct figures f = group_of(2, 12000, 100);
+
+	f.fastest = 1000;
+	f.time /= 64;
+	check(verdict(&f) == VERDICT_NOT_KNOWN);
+	f.voter[1].idle_trip = 200;
+	check(verdict(&f) == VERDICT_LOAD);
+}
+
+static void long_values_leave_other_causes_as_they_are(void)
+{
+	struct figures disk = group_of(3, 100, 5000), cpu = group_of(3, 100, 100);
+
+	disk.size = 20000;
+	check(verdict(&disk) == VERDICT_DISK);
+	cpu.size = 20000;
+	delay(&cpu, 500, 3700);
+	cpu.cpu_wait = 3700 * cpu.requests;
+	check(verdict(&cpu) == VERDICT_BUSY_HOST);
+}
+
 static void host_is_busy_only_if_the_bench_has_waited_for_a_cpu(void)
 {
 	struct figures f = group_of(3, 100, 100);
@@ -319,6 +461,15 @@ int main(void)
 	run(only_the_disks_of_the_quorum_count);
 	run(loss_needs_repairs_that_show_in_the_latency);
 	run(rare_loss_counts_only_without_another_cause);
+	run(repairs_without_missing_datagrams_are_no_loss);
+	run(leader_confirms_loss_by_unanswered_heartbeats);
+	run(late_answer_to_a_read_confirms_no_loss);
+	run(follower_confirms_loss_by_gaps_and_unanswered_repairs);
+	run(stalls_are_blamed_on_the_disk_only_if_its_writes_match);
+	run(steady_overload_is_no_stall);
+	run(narrow_link_is_no_distance);
+	run(queue_on_the_path_is_no_distance);
+	run(long_values_leave_other_causes_as_they_are);
 	run(host_is_busy_only_if_the_bench_has_waited_for_a_cpu);
 	run(few_long_waits_for_a_cpu_show_a_busy_host);
 	run(backlog_is_no_waking);

@@ -43,6 +43,7 @@ static void bench_report(struct bench *b)
 	const struct latencies *l = &b->latencies;
 	struct figures f = {
 		.reads = b->load == &workload_reads,
+		.size = b->load == &workload_reads ? 0 : b->size,
 		.requests = l->count,
 		.time = b->ended - b->began,
 		.fastest = l->min,
@@ -50,6 +51,7 @@ static void bench_report(struct bench *b)
 		.median = latencies_quantile(l, 500),
 		.p99 = latencies_quantile(l, 990),
 		.p999 = latencies_quantile(l, 999),
+		.slowest = l->max,
 		.queued = (b->queued + b->held) / l->count,
 		.held = b->held / l->count,
 		.late = b->late / l->count,

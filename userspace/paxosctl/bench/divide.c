@@ -27,6 +27,15 @@ static bool has_other_disk(const struct figures *f, const struct voter_figures *
 	       f->flush > 2 * v->last_write + REPORT_ERROR;
 }
 
+/* Under load, the module's probes wait behind the values. That wait is no distance. */
+static uint64_t distance_of(const struct voter_figures *v)
+{
+	const bool loaded = v->idle_trip && v->trip != UNMEASURED &&
+			    v->trip > v->idle_trip + v->idle_trip / 4 + WORK_MAX;
+
+	return loaded ? v->idle_trip : v->trip;
+}
+
 /* Get the time until this host has the answer of @node. @reports: use other hosts' last writes. */
 static struct floor answer_of(const struct figures *f, uint32_t node, bool reports)
 {
@@ -35,7 +44,7 @@ static struct floor answer_of(const struct figures *f, uint32_t node, bool repor
 
 	if (node == f->node)
 		return answer;
-	answer.trip = v->trip;
+	answer.trip = distance_of(v);
 	if (f->reads || v->no_journal) {
 		answer.flush = 0;
 	} else if (reports && has_other_disk(f, v)) {
@@ -105,6 +114,13 @@ static bool is_outdated(const struct figures *f, const struct floor *floor)
 	       f->fastest > time + time / 5 + WORK_MAX;
 }
 
+/* Without an idle round trip, only the fastest request shows that the probes have met a queue. */
+static bool includes_queue(const struct figures *f, const struct floor *floor)
+{
+	return measured_or_0(floor->trip) > 2 * f->fastest &&
+	       !f->voter[floor->trip_to - 1].idle_trip;
+}
+
 /* @limit: the measured time that includes the floor. */
 static struct floor find_floor(const struct figures *f, uint64_t limit)
 {
@@ -113,7 +129,7 @@ static struct floor find_floor(const struct figures *f, uint64_t limit)
 
 	if (!fits_into(floor_time(&floor), limit))
 		floor = follow_request(f, false);
-	if (!fits_into(floor.trip, limit) || is_outdated(f, &floor))
+	if (!fits_into(floor.trip, limit) || is_outdated(f, &floor) || includes_queue(f, &floor))
 		floor.trip = UNMEASURED;
 	if (!fits_into(floor_time(&floor), limit))
 		floor.flush = UNMEASURED;

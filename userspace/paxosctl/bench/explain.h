@@ -18,6 +18,7 @@ struct voter_figures {
 	bool trip_is_old;	/* the module has hardly measured @trip during the run */
 	bool no_journal;
 	uint64_t trip;		/* the round trip from this host, or UNMEASURED */
+	uint64_t idle_trip;	/* that of short packets after the run, 0 = not known */
 	uint64_t last_write;	/* to its journal, exact to a millisecond, or UNMEASURED */
 };
 
@@ -25,6 +26,7 @@ struct voter_figures {
 struct figures {
 	/* The bench measures these itself. */
 	bool reads;
+	uint64_t size;		/* bytes of each value, 0 for reads */
 	uint64_t requests;	/* at least 1 */
 	uint64_t time;		/* the length of the run */
 	uint64_t fastest;
@@ -32,6 +34,7 @@ struct figures {
 	uint64_t median;
 	uint64_t p99;
 	uint64_t p999;
+	uint64_t slowest;
 	uint64_t queued;	/* the mean wait of a due request for room */
 	uint64_t held;		/* the part of @queued in which the module had no room */
 	uint64_t late;		/* the mean further wait until the bench has made the request */
@@ -52,9 +55,34 @@ struct figures {
 	uint64_t commit;	/* their mean time in the module */
 	uint64_t flush;		/* the mean write to this host's journal, 0 = it has none */
 	uint64_t flushing;	/* the sum of these writes */
+	uint64_t flush_squares;	/* the sum of their squares, within a factor of about two */
 	uint64_t cpu_wait;	/* the sum of the times that the bench has waited for a CPU */
 	uint64_t repairs;
 	uint64_t elections;
+
+	uint64_t unconfirmed;	/* the repairs for which no datagram is known to be missing */
+};
+
+/* The module's counters that show whether datagrams are missing. */
+enum traffic_counter {
+	OUT_HEARTBEAT,
+	IN_HEARTBEAT,
+	OUT_BARRIER,
+	IN_BARRIER,
+	IN_SUBMIT,
+	OUT_LEARN,
+	OUT_FETCH,
+	DROP_STALE,
+	DROP_DUPLICATE,
+	TRAFFIC_COUNTERS,
+};
+
+/* The messages of this node in a run. */
+struct traffic {
+	uint64_t count[TRAFFIC_COUNTERS];
+	uint64_t heartbeat;	/* the time between two heartbeats */
+	bool has_absent_voter;	/* another voter is silent, or does not vote */
+	bool has_learner;
 };
 
 /* The round trip and the flush that no request can avoid. Each may be UNMEASURED. */
@@ -88,6 +116,10 @@ enum bench_verdict {
 	VERDICT_QUEUE,
 	VERDICT_SANDBOX,
 	VERDICT_NOT_KNOWN,
+	VERDICT_DISK_STALLS,
+	VERDICT_STALLS,		/* of a host or a disk that this host cannot name */
+	VERDICT_LONG_VALUES,	/* they take their time, on a link or on a CPU */
+	VERDICT_DISTANCE_OR_WIDTH,
 };
 
 static inline uint64_t measured_or_0(uint64_t figure)
@@ -101,7 +133,8 @@ static inline uint64_t floor_time(const struct floor *floor)
 	return measured_or_0(floor->trip) + measured_or_0(floor->flush);
 }
 
-/* These two do no I/O, and read no clock. */
+/* These do no I/O, and read no clock. */
+uint64_t bench_unconfirmed_repairs(const struct figures *f, const struct traffic *t);
 struct division bench_divide(const struct figures *f);
 enum bench_verdict bench_judge(const struct figures *f, const struct division *d);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Asks the other voters' services for their last writes, as "cluster status" does. The connections
- * also measure the round trips, which a follower's module does rarely.
+ * also measure the round trips, which a follower's module does rarely, and a leader's under load.
  */
 #include <fcntl.h>
 #include <poll.h>
@@ -67,6 +67,7 @@ static void take_answer(struct voter_figures *v, const struct host_answer *answe
 	v->no_journal = answer->write_time == STATUS_NONE;
 	if (!v->no_journal)
 		v->last_write = 1000ULL * answer->write_time;
+	v->idle_trip = answer->round_trip;
 	if (v->trip_is_old && answer->round_trip) {
 		v->trip = answer->round_trip;
 		v->trip_is_old = false;

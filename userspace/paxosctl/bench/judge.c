@@ -7,6 +7,8 @@
 #define FLOOR_GOOD	500	/* a local network, or a server's SSD, takes less */
 #define WAIT_GOOD	150	/* a quiet host takes less for its work, or to wake a program */
 #define CROWD		4	/* so many requests at once wait for each other */
+#define VALUE_LONG	512	/* from so many bytes on, a narrow link delays a single value */
+#define STALL_MEDIANS	8	/* ordinary queueing holds up no request for so many medians */
 
 #define REPAIR_TIMER	1500	/* what a repair takes beside its round trips and flushes */
 #define REPAIR_LEAST	300
@@ -69,6 +71,33 @@ static bool is_lossy(const struct figures *f, const struct floor *floor, uint64_
 	return (in_mean || has_repairs_in_tail(f, floor, f->p99, 100)) && cost >= wait / 2;
 }
 
+/* A late host or disk causes repairs too, so enough datagrams must be known to be missing. */
+static bool is_loss_confirmed(const struct figures *f)
+{
+	const uint64_t repairs = measured_or_0(f->repairs);
+
+	return repairs - f->unconfirmed >= MAX(repairs / 4, REPAIRS_FEW);
+}
+
+/* Does most of @wait come from a few very slow requests? */
+static bool has_stalls(const struct figures *f, uint64_t wait)
+{
+	return wait >= WAIT_GOOD && f->mean >= f->median + (wait + f->queued) / 2 &&
+	       f->slowest >= STALL_MEDIANS * f->median;
+}
+
+/*
+ * Do the long writes of this host account for the stalls? If they account for far more, the quorum
+ * has not needed this disk.
+ */
+static bool has_stalling_disk(const struct figures *f)
+{
+	const uint64_t mean_wait = measured_or_0(f->flush_squares) / 2 / MAX(f->time, 1);
+	const uint64_t stalls = f->mean - f->median;
+
+	return !f->reads && mean_wait >= stalls / 3 && mean_wait <= 4 * stalls;
+}
+
 /* Without the module's time, only the waits that the bench has seen itself count. */
 static struct suspect suspect_waking(const struct figures *f, const struct division *d,
 				     uint64_t above_floor)
@@ -88,13 +117,34 @@ static struct suspect suspect_waking(const struct figures *f, const struct divis
 static enum bench_verdict cause_of_wait(const struct figures *f, const struct division *d,
 					uint64_t wait)
 {
+	const bool stalls = has_stalls(f, wait), lossy = is_lossy(f, &d->floor, wait);
+	const bool long_values = f->size >= VALUE_LONG;
+
 	if (measured_or_0(f->elections))
 		return VERDICT_ELECTION;
-	if (is_lossy(f, &d->floor, wait))
+	if (stalls && has_stalling_disk(f))
+		return VERDICT_DISK_STALLS;
+	if (lossy && is_loss_confirmed(f))
 		return VERDICT_LOSS;
+	if (stalls)
+		return VERDICT_STALLS;
+	if (lossy)
+		return long_values ? VERDICT_LONG_VALUES : VERDICT_STALLS;
 	if (d->part[PART_MODULE] == UNMEASURED)
 		return VERDICT_NOT_KNOWN;
-	return in_flight(f) >= CROWD ? VERDICT_LOAD : VERDICT_MODULE;
+	if (in_flight(f) >= CROWD)
+		return VERDICT_LOAD;
+	return long_values ? VERDICT_LONG_VALUES : VERDICT_MODULE;
+}
+
+/* Only an idle round trip tells distance from the time that long values take on a narrow link. */
+static struct suspect suspect_network(const struct figures *f, const struct floor *floor)
+{
+	struct suspect s = { VERDICT_NETWORK, measured_or_0(floor->trip) };
+
+	if (s.time && f->size >= VALUE_LONG && !f->voter[floor->trip_to - 1].idle_trip)
+		s.verdict = VERDICT_DISTANCE_OR_WIDTH;
+	return s;
 }
 
 /* A part that takes less than @good is not avoidable. */
@@ -110,11 +160,12 @@ enum bench_verdict bench_judge(const struct figures *f, const struct division *d
 	const struct suspect waking = suspect_waking(f, d, above_floor);
 	const bool module_is_full = f->held > f->queued / 2;
 	const struct suspect queue = { module_is_full ? VERDICT_LOAD : VERDICT_QUEUE, f->queued };
-	struct suspect network = { VERDICT_NETWORK, measured_or_0(d->floor.trip) };
+	const struct suspect network = suspect_network(f, &d->floor);
 	struct suspect disk = { VERDICT_DISK, measured_or_0(d->floor.flush) };
 	struct suspect wait = { .time = above_floor - waking.time };
 	struct suspect worst = { VERDICT_NONE, 0 };
 	const uint64_t behind_writes = MIN(wait.time, wait_for_disk(f, &d->floor));
+	bool is_fault;
 
 	if (f->sandbox)
 		return VERDICT_SANDBOX;
@@ -124,8 +175,12 @@ enum bench_verdict bench_judge(const struct figures *f, const struct division *d
 	if (d->floor.goes_on)
 		wait.time -= MIN(wait.time, network.time);
 	wait.verdict = cause_of_wait(f, d, wait.time);
-	/* These two are faults, which go before a floor that the operator may have chosen. */
-	if (wait.verdict == VERDICT_LOSS || wait.verdict == VERDICT_ELECTION) {
+	is_fault = wait.verdict == VERDICT_ELECTION || is_lossy(f, &d->floor, wait.time);
+	/* The backlog of a stall is part of the stall. */
+	if (wait.verdict == VERDICT_STALLS || wait.verdict == VERDICT_DISK_STALLS)
+		wait.time += has_stalls(f, wait.time) ? f->queued : 0;
+	/* Elections and repairs go before a floor that the operator may have chosen. */
+	if (is_fault) {
 		worst = wait;
 	} else {
 		keep_larger(&worst, network, FLOOR_GOOD);
@@ -135,6 +190,6 @@ enum bench_verdict bench_judge(const struct figures *f, const struct division *d
 	keep_larger(&worst, waking, WAIT_GOOD);
 	keep_larger(&worst, queue, WAIT_GOOD);
 	if (worst.verdict == VERDICT_NONE && has_repairs_in_tail(f, &d->floor, f->p999, 1000))
-		return VERDICT_LOSS;
+		return is_loss_confirmed(f) ? VERDICT_LOSS : VERDICT_STALLS;
 	return worst.verdict;
 }

@@ -27,6 +27,17 @@ static int totals_counter_cb(const struct paxosnl_counter *counter, void *data)
 	return 0;
 }
 
+/* Take each time to lie in the middle of its bucket. */
+static uint64_t sum_of_squares(const struct paxosnl_histogram *h)
+{
+	uint64_t sum = 0, middle = h->limit * 3 / 4;
+	uint32_t i;
+
+	for (i = 0; i < h->buckets; i++, middle *= 2)
+		sum += h->count[i] * middle * middle;
+	return sum;
+}
+
 static int totals_histogram_cb(const struct paxosnl_histogram *h, void *data)
 {
 	struct totals *t = data;
@@ -41,6 +52,7 @@ static int totals_histogram_cb(const struct paxosnl_histogram *h, void *data)
 	} else if (!strcmp(h->name, "journal-write")) {
 		t->writes = count;
 		t->write_time = h->sum;
+		t->write_squares = sum_of_squares(h);
 	}
 	return 0;
 }
@@ -62,13 +74,35 @@ static uint64_t read_cpu_wait(void)
 static struct totals read_totals(const struct observer *o)
 {
 	struct totals t = {
-		UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED,
+		UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED,
 	};
 
 	paxosnl_histogram_get(o->nl, o->group, totals_histogram_cb, &t);
 	paxosnl_counter_get(o->nl, o->group, totals_counter_cb, &t);
 	t.cpu_wait = read_cpu_wait();
 	return t;
+}
+
+static int traffic_cb(const struct paxosnl_counter *counter, void *data)
+{
+	static const char * const names[TRAFFIC_COUNTERS] = {
+		[OUT_HEARTBEAT] = "out-heartbeat",
+		[IN_HEARTBEAT] = "in-heartbeat",
+		[OUT_BARRIER] = "out-barrier",
+		[IN_BARRIER] = "in-barrier",
+		[IN_SUBMIT] = "in-submit",
+		[OUT_LEARN] = "out-learn",
+		[OUT_FETCH] = "out-fetch",
+		[DROP_STALE] = "drop-stale",
+		[DROP_DUPLICATE] = "drop-duplicate",
+	};
+	struct traffic *t = data;
+	unsigned int i;
+
+	for (i = 0; i < TRAFFIC_COUNTERS; i++)
+		if (!strcmp(counter->name, names[i]))
+			t->count[i] = counter->value;
+	return 0;
 }
 
 /* The module tells only its last round trip, so a sample is new if it differs from the last. */
@@ -134,6 +168,7 @@ void observer_begin(struct observer *o, struct paxosnl *nl, const char *group)
 	o->leader = leader.node;
 	o->ballot = leader.ballot;
 	look(o);
+	o->has_traffic = !paxosnl_counter_get(nl, group, traffic_cb, &o->traffic);
 	o->before = read_totals(o);
 }
 
@@ -164,6 +199,7 @@ static void report_totals(const struct observer *o, struct figures *f)
 	f->commit = mean_of(rise(before.commit_time, after.commit_time), f->commits);
 	f->flushing = rise(before.write_time, after.write_time);
 	f->flush = mean_of(f->flushing, rise(before.writes, after.writes));
+	f->flush_squares = rise(before.write_squares, after.write_squares);
 	f->repairs = rise(before.repairs, after.repairs);
 	f->cpu_wait = rise(before.cpu_wait, after.cpu_wait);
 	f->fast = !f->reads && fast > f->requests / 2;
@@ -206,6 +242,7 @@ static uint64_t median_trip(struct trips *t)
 struct voter_dump {
 	struct observer *o;
 	struct figures *f;
+	struct traffic *traffic;
 };
 
 static int report_voter_cb(const struct paxosnl_member *m, void *data)
@@ -220,13 +257,18 @@ static int report_voter_cb(const struct paxosnl_member *m, void *data)
 		.trip_is_old = t->count < TRIPS_ENOUGH,
 		.last_write = UNMEASURED,
 	};
+	if (!m->counts)
+		dump->traffic->has_learner = true;
+	else if (!f->voter[m->node - 1].votes)
+		dump->traffic->has_absent_voter = true;
 	if (m->node == f->leader)
 		f->release = MIN(f->release, release_of(paxosnl_member_version(dump->o->nl)));
 	return 0;
 }
 
-static void report_group(struct observer *o, struct figures *f)
+static void report_group(struct observer *o, struct figures *f, struct traffic *traffic)
 {
+	struct voter_dump dump = { o, f, traffic };
 	struct paxosnl_leader leader;
 	struct paxosnl_group g;
 
@@ -243,18 +285,38 @@ static void report_group(struct observer *o, struct figures *f)
 		f->quorum = f->fast ? g.quorum_fast : g.quorum_2;
 	if (g.store != PAXOS_STORE_JOURNAL)
 		f->flush = 0;
-	if (paxosnl_member_dump(o->nl, o->group, report_voter_cb, &(struct voter_dump){ o, f }))
+	traffic->heartbeat = 1000ULL * g.heartbeat;
+	if (paxosnl_member_dump(o->nl, o->group, report_voter_cb, &dump))
 		f->leader = 0;
+}
+
+static void report_traffic(const struct observer *o, struct figures *f, struct traffic *t)
+{
+	unsigned int i;
+
+	f->unconfirmed = measured_or_0(f->repairs);
+	if (!o->has_traffic || paxosnl_counter_get(o->nl, o->group, traffic_cb, t))
+		return;
+	for (i = 0; i < TRAFFIC_COUNTERS; i++) {
+		t->count[i] = rise(o->traffic.count[i], t->count[i]);
+		if (t->count[i] == UNMEASURED)
+			return;
+	}
+	f->unconfirmed = bench_unconfirmed_repairs(f, t);
 }
 
 /* Add to the figures that the bench has measured itself. */
 void observer_report(struct observer *o, struct figures *f)
 {
+	struct traffic traffic = { .heartbeat = 0 };
+
 	report_totals(o, f);
 	look(o);
 	f->elections = o->events ? o->elections : UNMEASURED;
 	f->sandbox = sandbox_root();
-	report_group(o, f);
+	report_group(o, f, &traffic);
 	if (!f->sandbox)
 		bench_ask_hosts(o->group, f);
+	/* By now, a late host has also answered the last messages of the run. */
+	report_traffic(o, f, &traffic);
 }

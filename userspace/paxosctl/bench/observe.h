@@ -14,6 +14,7 @@ struct totals {
 	uint64_t commit_time;
 	uint64_t writes;
 	uint64_t write_time;
+	uint64_t write_squares;
 	uint64_t fast_decided;
 	uint64_t repairs;
 	uint64_t cpu_wait;
@@ -36,6 +37,8 @@ struct observer {
 	uint64_t elections;
 	uint64_t looked_at;	/* see now_us() */
 	struct totals before;
+	bool has_traffic;	/* the module has told @traffic */
+	struct traffic traffic;	/* before the run */
 	struct trips trips[PAXOS_NODE_MAX];
 };
 

@@ -36,7 +36,7 @@ static const struct {
 	},
 	[VERDICT_LOSS] = {
 		"loss",
-		"repairs of lost or late datagrams; look for drops with \"ip -s link\" and \"paxosctl stats show\" on each host",
+		"repairs of lost datagrams; look for drops with \"ip -s link\" and \"tc -s qdisc\" on each host, and for signs of a fault in \"paxosctl stats show\"",
 	},
 	[VERDICT_ELECTION] = {
 		"election",
@@ -44,11 +44,11 @@ static const struct {
 	},
 	[VERDICT_LOAD] = {
 		"load",
-		"the requests wait for each other; lower \"in-flight\" or \"rate\", or see \"Tuning a real host\" in the manual",
+		"the requests wait for each other, at a narrow link, a disk or a busy CPU; lower \"in-flight\" or \"rate\", or see \"Tuning a real host\" in the manual",
 	},
 	[VERDICT_MODULE] = {
 		"module",
-		"waiting in the module; look for a slow link, loss or a slow disk with \"paxosctl cluster status\", and see \"Tuning a real host\" in the manual",
+		"waiting in the module, for a reason that is not known: a narrow link, a busy host or another voter's slow disk; run \"paxosctl cluster status\", and see \"Tuning a real host\" in the manual",
 	},
 	[VERDICT_BUSY_HOST] = {
 		"busy-host",
@@ -68,6 +68,22 @@ static const struct {
 	[VERDICT_NOT_KNOWN] = {
 		"not-known",
 		"not known; a run that appends at the leader, while no other program there does, tells the most",
+	},
+	[VERDICT_DISK_STALLS] = {
+		"disk",
+		"the disk, which stalls now and then at this host; look for other users of the journal's disk, and for limits on its I/O",
+	},
+	[VERDICT_STALLS] = {
+		"not-known",
+		"not known; some requests stall, perhaps for a late host, for a disk that pauses, or for loss that this host cannot confirm; check steal time and disk latency on each voter, and run \"paxosctl cluster status\"",
+	},
+	[VERDICT_LONG_VALUES] = {
+		"not-known",
+		"not known; long values may wait for a narrow link, for repairs, for a busy CPU or for another voter's disk; compare a run with \"size 64\", and measure the bandwidth between the hosts",
+	},
+	[VERDICT_DISTANCE_OR_WIDTH] = {
+		"not-known",
+		"not known; the network is slow, because of distance or of a narrow link; a run with \"size 64\" shows the distance",
 	},
 };
 
