@@ -124,6 +124,29 @@ static int helper_lock(struct store *st)
 	}
 }
 
+/*
+ * The members must learn that this host's disk is dead, so answer them until the directory can be
+ * opened. Returns an exit code; the service then starts another helper.
+ */
+static int helper_answer_only(struct helper *h)
+{
+	const int rc = fail_kernel(h->st.nl, "group \"%s\"", h->st.name);
+	const pid_t listener = tcp_listen(h->st.name, answer_member);
+	int lock = -EIO;
+
+	stop_on_signals();
+	if (listener < 0 || confine_to_store(h->st.dir))
+		return rc;
+	while (lock == -EIO && !stop_asked() && !waitpid(listener, NULL, WNOHANG)) {
+		report_trouble(h->st.name, TROUBLE_HELPER, fail_last());
+		poll(NULL, 0, ROUND);
+		lock = helper_lock(&h->st);
+	}
+	if (lock >= 0)
+		close(lock);
+	return stop_asked() ? EXIT_DONE : rc;
+}
+
 /**
  * helper_run - run "paxosctl snapshot run"
  * @ctl: the context
@@ -148,12 +171,14 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	lock = store_init(&h.st, ctl->nl, name) ? : helper_lock(&h.st);
 	if (lock == -EWOULDBLOCK)
 		return fail("group \"%s\" has a helper in %s already", name, h.st.dir);
-	if (lock < 0)
+	if (lock < 0 && lock != -EIO)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	ctl->nl->lock_patience = SAVE_PATIENCE;
 	ctl->print.oneline = true;
 	signal(SIGPIPE, SIG_IGN);
 	holdings_share();
+	if (lock < 0)
+		return helper_answer_only(&h);
 	listener = tcp_listen(name, answer_member);
 	stop_on_signals();
 	rc = listener < 0 ? fail("cannot serve the members: %s", strerror(-listener)) :

@@ -146,12 +146,14 @@ static int rules_add(int rules, const char *dir, uint64_t rights, struct stat *s
 	const struct landlock_path_beneath_attr rule = {
 		rights, open(dir, O_PATH | O_DIRECTORY | O_CLOEXEC),
 	};
-	int rc;
+	int rc = 0;
 
 	if (rule.parent_fd < 0)
 		return errno == ENOMEM || errno == EMFILE || errno == ENFILE ? -1 : 0;
-	rc = fstat(rule.parent_fd, status) ? :
-	     (int)syscall(SYS_landlock_add_rule, rules, LANDLOCK_RULE_PATH_BENEATH, &rule, 0);
+	/* This fails on an XFS that has shut down, and the members must still get their answers. */
+	if (!fstat(rule.parent_fd, status))
+		rc = (int)syscall(SYS_landlock_add_rule, rules, LANDLOCK_RULE_PATH_BENEATH, &rule,
+				  0);
 	close(rule.parent_fd);
 	return rc;
 }
