@@ -10,6 +10,7 @@
 #include "group.h"
 #include "netlink/nl.h"
 #include "peer/census.h"
+#include "util/report.h"
 
 /*
  * Would this node lose useful votes if its group were deleted? That can happen only to a volatile
@@ -37,6 +38,8 @@ static void group_print_missing(struct print *p, const struct paxosnl_group *gro
 		print_number(p, "may-fail", !may_fail && group->voters > 1 ?
 			     "NO MORE VOTER MAY FAIL: voters that may fail" :
 			     "voters that may still fail", (uint64_t)may_fail);
+		/* No HELLO tells of a member's probe. */
+		print_text(p, ", in this host's view");
 	}
 	if (silent)
 		print_break(p);
@@ -255,6 +258,7 @@ static const struct group_voters *group_find_voters(struct group_list *list, uin
 static void group_add_self(struct group_voters *voters, const struct paxosnl *nl,
 			   const struct paxosnl_group *group)
 {
+	const struct disk_report disk = report_read_disk(group->name);
 	struct margin_facts *f = &voters->facts;
 	uint32_t i;
 
@@ -262,6 +266,8 @@ static void group_add_self(struct group_voters *voters, const struct paxosnl *nl
 		if (f->log[i].prefix + voters->lag[i] < group->prefix)
 			f->log[i].prefix = group->prefix - voters->lag[i];
 	census_add_self(f, nl, group);
+	if (disk.error || disk_report_hangs(&disk))
+		f->bad_disk |= nodes_only(group->node);
 	f->glance = true;
 }
 

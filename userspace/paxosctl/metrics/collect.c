@@ -39,7 +39,7 @@ static const struct {
 	[REMOVED] = { "removed", "gauge", "1 if this node was removed from the group." },
 	[VOTERS] = { "voters", "gauge", "Number of voters." },
 	[MAY_FAIL] = { "voters_may_fail", "gauge",
-		       "Voters that may still fail; negative without a quorum." },
+		       "Voters that may still fail, in this host's view; negative without a quorum." },
 	[LEADER] = { "leader_node", "gauge", "Node id of the leader, 0 if there is none." },
 	[LEADS] = { "is_leader", "gauge", "1 if this node leads." },
 	[BALLOT] = { "leader_ballot", "gauge", "Counter in the leader's ballot." },

@@ -231,7 +231,7 @@ static int reload_replace(struct reload *r, uint32_t timeout)
 	versions_read(&now, "");
 	fail("%s module %s is loaded, and %s", unloaded ? "the installed" : "the previous",
 	     now.loaded, back ? "all groups run again" :
-	     "not all groups are back: reload no other host until \"paxosctl group health\" succeeds");
+	     "not all groups are back: reload no other host until \"paxosctl cluster status\" succeeds");
 	return back ? EXIT_REFUSED : EXIT_UNKNOWN;
 }
 
