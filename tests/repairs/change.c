@@ -197,6 +197,13 @@ bool may_change(const struct host *at, const struct host *subject, bool votes,
 
 	/* The command asks the members only about their journals and logs. */
 	f.no_candidate = 0;
+	/* The trial write finds the dead disks that no member has told of, and needs room. */
+	for_each_host(h)
+		if ((h->journal == JOURNAL_DEAD_DISK && !reaches(at, h)) || f.full & bit_of(h))
+			f.unsaved |= bit_of(h);
+	/* No other change writes one. */
+	if (!subject || votes)
+		f.unsaved = UINT64_MAX;
 	awaited = margin_change_awaits(&f, subject ? subject->node : 0, votes);
 	check_change(at, subject, votes, watch, awaited);
 	return !awaited;

@@ -333,7 +333,7 @@ static void check_new_voters(const struct host *at, const struct host *subject, 
 		return;
 	for_each_host(h)
 		if ((!is_late(h, watch) || (is_slow && has_learned(h, watch))) &&
-		    !(removes && h->journal && reaches(at, h)))
+		    !(removes && h->journal))
 			ready |= h->up ? bit_of(h) : 0;
 	require(is_quorum(&next, ready), "6: a change waits for a late voter or a dead disk");
 	if (removes && !is_slow && !is_filling(subject))

@@ -11,6 +11,7 @@ const uint64_t rare_seeds[] = {
 	17661,	/* a trim overtakes each save that a removal asks for */
 	17846,	/* a host leaves while a voter has an empty journal */
 	3000020, /* likewise, and a silent voter has never had the removal */
+	4188853, /* a pending voter loses its journal */
 	0
 };
 

@@ -39,7 +39,7 @@ static void add_hello(struct margin_facts *f, const struct host *h, const struct
 		f->unconfirmed |= bit;
 	if (h->journal >= JOURNAL_FAILED) {
 		f->no_journal |= bit;
-	} else if (!h->votes && w.voters.nodes & bit) {
+	} else if (!h->votes && (w.voters.nodes | w.pending.nodes) & bit) {
 		f->no_vote |= bit;
 		f->lost |= bit;
 	}

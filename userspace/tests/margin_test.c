@@ -134,6 +134,36 @@ static void change_waits_for_a_needed_voter(void)
 	check(margin_change_awaits(&f, 2, false) == N(3));
 }
 
+static void removal_waits_for_the_trial_write(void)
+{
+	struct margin_facts f = idle_group(3);
+
+	f.unsaved = N(3);
+	check(margin_change_awaits(&f, 2, false) == N(3) && !margin_change_awaits(&f, 3, false));
+	check(margin_count(&f).may_fail == 1);
+	f = idle_group(5);
+	f.unsaved = N(3);
+	check(!margin_change_awaits(&f, 2, false));
+	f.unsaved |= N(4);
+	check(margin_change_awaits(&f, 2, false) == f.unsaved);
+}
+
+static void repairs_and_full_logs_need_no_trial_write(void)
+{
+	struct margin_facts f = idle_group(3);
+
+	f.unsaved = f.up;
+	check(!margin_change_awaits(&f, 0, false) && !margin_change_awaits(&f, 4, true));
+	f.bad_disk = N(3);
+	check(!margin_change_awaits(&f, 3, false));
+	f.bad_disk = 0;
+	f.full = f.up;
+	check(!margin_change_awaits(&f, 3, false));
+	f.full = 0;
+	f.up &= ~N(3);
+	check(!margin_change_awaits(&f, 3, false));
+}
+
 static void only_known_losses_call_for_a_recovery(void)
 {
 	struct margin_facts f = idle_group(3);
@@ -182,6 +212,8 @@ int main(void)
 	run(margin_keeps_both_quorums_and_a_leader);
 	run(pending_voters_lower_the_margin);
 	run(change_waits_for_a_needed_voter);
+	run(removal_waits_for_the_trial_write);
+	run(repairs_and_full_logs_need_no_trial_write);
 	run(only_known_losses_call_for_a_recovery);
 	run(removed_host_stays_until_a_quorum_has_the_log);
 	return finish();

@@ -218,6 +218,9 @@ uint64_t margin_change_awaits(const struct margin_facts *f, uint32_t node, bool 
 	/* A further voter is the way out for a group that depends on a bad disk. */
 	if (removes || has_quorum(&f->present, up & ~f->bad_disk))
 		ready &= ~f->bad_disk;
+	/* Some disks refuse only writes. A log that fills up may have no room for the trial. */
+	if (removes)
+		ready &= ~f->unsaved | f->full;
 	/* A log that fills up cannot take the place of one that is trimmed. */
 	if (removes && !(f->full & nodes_only(node)))
 		ready &= ~f->full;

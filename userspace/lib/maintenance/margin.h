@@ -38,6 +38,7 @@ struct margin_facts {
 	uint64_t no_vote;	/* their state allows no vote; for a learner, no promotion */
 	uint64_t lost;		/* they have another incarnation than the membership names */
 	uint64_t bad_disk;	/* the probe of the disk has failed or hangs */
+	uint64_t unsaved;	/* their journals lack the trial write that precedes a removal */
 	uint64_t full;		/* their logs fill up, and are not trimmed */
 	uint64_t no_candidate;
 	struct margin_log log[PAXOS_NODE_MAX];	/* valid for those that are up */

@@ -45,6 +45,7 @@ void member_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosn
 	member->twins = tb[PAXOS_A_MEMBER_TWINS];
 	member->lag = nl_u64(tb[PAXOS_A_MEMBER_LAG]);
 	nl->member_leaves = tb[PAXOS_A_MEMBER_LEAVES];
+	nl->member_has_journal = tb[PAXOS_A_MEMBER_SAVED];
 	nl->member_no_trains = tb[PAXOS_A_MEMBER_NO_TRAINS];
 	nl->member_loss = nl_u32(tb[PAXOS_A_MEMBER_LOSS]);
 	snprintf(nl->member_version, sizeof(nl->member_version), "%s",

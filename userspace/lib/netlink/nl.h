@@ -118,6 +118,7 @@ struct paxosnl {
 	char member_version[32];	/* of the member that was decoded last */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
 	struct paxosnl_member_status member_status;	/* of that member */
+	bool member_has_journal;	/* its last HELLO says so */
 	bool member_no_trains;		/* it gets single datagrams, because trains were lost */
 	uint32_t member_loss;		/* lasting loss on its path in 1,000, 0 = none is known */
 	uint32_t successor;		/* in the leader that was decoded last, 0 = none */

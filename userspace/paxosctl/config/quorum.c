@@ -5,6 +5,7 @@
 
 #include "config.h"
 #include "peer/census.h"
+#include "trial.h"
 #include "trim/trim.h"
 #include "util/progress.h"
 
@@ -53,31 +54,56 @@ static int refuse_change(const struct census *c, uint32_t late, uint32_t node, b
 	return EXIT_REFUSED;
 }
 
-/*
- * Wait until a change would not stop the group, see margin_change_awaits(). The voters get one
- * whole watch even after the time @end. Returns an exit code.
- */
-int quorum_await_ready(struct ctl *ctl, const char *name, uint32_t node, bool votes, uint64_t end)
+static int refuse_undecided(const struct census *c)
+{
+	fail("cannot change \"%s\": %s: see \"paxosctl cluster status %s\", and repeat this",
+	     c->name, c->facts.led ? "a trial write was not decided in time" :
+				     "there is no leader, which a change needs", c->name);
+	return EXIT_REFUSED;
+}
+
+static int await_voters(struct ctl *ctl, struct trial *t, uint32_t node, bool votes, uint64_t end)
 {
 	uint32_t late, named = 0;
 	uint64_t awaited;
 
 	for (;;) {
-		struct census c = { ctl->nl, name, .confirms = true };
+		struct census c = { ctl->nl, t->name, .confirms = true };
+		bool undecided;
+		int rc;
 
 		if (watch_voters(ctl, &c, node, votes))
-			return fail_kernel(ctl->nl, "group \"%s\"", name);
+			return fail_kernel(ctl->nl, "group \"%s\"", t->name);
+		rc = margin_change_awaits(&c.facts, node, votes) ? EXIT_DONE :
+		     trial_watch(t, &c, node, votes);
 		awaited = margin_change_awaits(&c.facts, node, votes);
-		if (!awaited)
-			return EXIT_DONE;
+		if (rc || !awaited)
+			return rc;
+		undecided = c.trial == TRIAL_UNDECIDED;
 		late = nodes_first(awaited & c.facts.up ? : awaited);
 		if (now_ms() >= end || stop_asked())
-			return refuse_change(&c, late, node, votes);
+			return undecided ? refuse_undecided(&c) :
+					   refuse_change(&c, late, node, votes);
+		if (undecided)
+			continue;
 		if (late != named)
 			note(ctl, "waiting for node %u, which %s", late,
 			     census_explain(&c, late - 1));
 		named = late;
 	}
+}
+
+/*
+ * Wait until a change would not stop the group, see margin_change_awaits(). The voters get one
+ * whole watch even after the time @end, and so does the trial write. Returns an exit code.
+ */
+int quorum_await_ready(struct ctl *ctl, const char *name, uint32_t node, bool votes, uint64_t end)
+{
+	struct trial t = { name };
+	const int rc = await_voters(ctl, &t, node, votes, end);
+
+	trial_end(&t);
+	return rc;
 }
 
 /*

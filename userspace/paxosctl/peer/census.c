@@ -70,25 +70,59 @@ static int look_member_cb(const struct paxosnl_member *member, void *census)
 	census_add_member(&c->facts, c->nl, member);
 	if (c->confirms && member->heard >= now_ms() - c->began)
 		c->facts.unconfirmed |= nodes_only(member->node);
+	if (c->nl->member_has_journal && member->saved < c->trial)
+		c->facts.unsaved |= nodes_only(member->node);
 	/* The entries that this node lacks may have given the member its vote back. */
 	if (member->prefix > c->group.prefix)
 		c->facts.lost &= ~nodes_only(member->node);
 	return 0;
 }
 
-/* A user who may not read the log counts only the present voters. */
-static struct margin_voters read_pending(const struct census *c)
+/* Is it known that the node has another incarnation than @seat names? */
+static bool has_lost_seat(const struct census *c, const struct paxos_wire_seat *seat)
 {
-	struct paxos_wire_change next;
+	const size_t size = sizeof(seat->incarnation);
+	struct paxosnl_member member;
+
+	if (seat->node == c->group.node)
+		return c->group.has_incarnation &&
+		       memcmp(c->group.incarnation, seat->incarnation, size);
+	return !paxosnl_member_get(c->nl, c->name, seat->node, &member) &&
+	       member.has_incarnation && memcmp(member.incarnation, seat->incarnation, size);
+}
+
+/* A new voter that has lost its journal looks like any learner until the change takes effect. */
+static uint64_t find_lost_seats(const struct census *c, const struct paxos_base_change *change,
+				uint32_t seats)
+{
+	const uint64_t joining = c->facts.pending.nodes & ~c->facts.present.nodes;
+	size_t at = sizeof(struct paxos_wire_change);
+	struct paxos_wire_seat seat;
+	uint64_t lost = 0;
+
+	for (; seats-- && at + sizeof(seat) <= sizeof(change->bytes); at += sizeof(seat)) {
+		memcpy(&seat, change->bytes + at, sizeof(seat));
+		if (joining & nodes_only(seat.node) && has_lost_seat(c, &seat))
+			lost |= nodes_only(seat.node);
+	}
+	return lost;
+}
+
+/* A user who may not read the log counts only the present voters. */
+static void read_pending(struct census *c)
+{
 	struct paxos_base base;
+	const struct paxos_base_change *change = &base.change[PAXOS_BASE_PENDING];
+	struct paxos_wire_change next;
 
 	if (!c->group.next_membership || base_get(c->nl, c->name, c->group.prefix, &base) ||
-	    !base.change[PAXOS_BASE_PENDING].instance)
-		return (struct margin_voters){ 0 };
-	memcpy(&next, base.change[PAXOS_BASE_PENDING].bytes, sizeof(next));
-	return (struct margin_voters){
+	    !change->instance)
+		return;
+	memcpy(&next, change->bytes, sizeof(next));
+	c->facts.pending = (struct margin_voters){
 		be64toh(next.options.voters), next.options.quorum_1, next.options.quorum_2,
 	};
+	c->facts.no_vote |= find_lost_seats(c, change, next.seats);
 }
 
 static void read_leader(struct census *c)
@@ -114,6 +148,19 @@ static void add_told(struct margin_facts *f, uint64_t node, uint32_t told)
 		f->no_candidate |= node;
 }
 
+/* The kernel counts its own vote for a change while its disk hangs, and would not refuse one. */
+static void count_hang_as_bad_disk(struct census *c)
+{
+	const uint64_t node = nodes_only(c->group.node);
+
+	if (c->group.role != PAXOS_ROLE_VOTER ||
+	    group_cause(c->nl, &c->group) != PAXOS_CAUSE_JOURNAL_HANGS)
+		return;
+	c->facts.no_journal &= ~node;
+	c->facts.no_vote &= ~node;
+	c->facts.bad_disk |= node;
+}
+
 int census_look(struct census *c)
 {
 	const struct margin_facts before = c->facts;
@@ -126,6 +173,10 @@ int census_look(struct census *c)
 	c->began = c->began ? : now_ms();
 	memset(f, 0, sizeof(*f));
 	census_add_self(f, c->nl, &c->group);
+	if (c->confirms)
+		count_hang_as_bad_disk(c);
+	if (c->group.store == PAXOS_STORE_JOURNAL && c->group.saved < c->trial)
+		f->unsaved |= nodes_only(c->group.node);
 	add_told(f, nodes_only(c->group.node), status_own_journal(c->nl, c->name, &c->group));
 	rc = paxosnl_member_dump(c->nl, c->name, look_member_cb, c);
 	for_each_index(i, before.up)
@@ -134,7 +185,7 @@ int census_look(struct census *c)
 		return rc;
 	for_each_index(i, f->up)
 		add_told(f, 1ull << i, c->told[i]);
-	f->pending = read_pending(c);
+	read_pending(c);
 	read_leader(c);
 	return 0;
 }
@@ -197,6 +248,9 @@ const char *census_explain(const struct census *c, uint32_t i)
 		[VOTER_NO_JOURNAL] = "does not vote",
 		[VOTER_SILENT] = "is silent",
 	};
+	const enum voter_state state = margin_state(&c->facts, i);
 
-	return texts[margin_state(&c->facts, i)];
+	if (state == VOTER_READY && c->facts.unsaved >> i & 1)
+		return "has not saved a trial write to its journal";
+	return texts[state];
 }

@@ -16,6 +16,7 @@ struct census {
 	const char *name;
 	bool confirms;		/* count only the members that are heard after the first look */
 	uint64_t began;		/* time of the first look, see now_ms() */
+	uint64_t trial;		/* the instance for &margin_facts.unsaved, 0 = none */
 	uint32_t told[PAXOS_NODE_MAX];	/* the TOLD_* of each host */
 	struct paxosnl_group group;	/* at the last look; its texts are not valid */
 	struct margin_facts facts;
