@@ -8,6 +8,7 @@
 #   unreadable: the kernel must fail a request right after it has answered one for the same group
 #   later-format: there is no later release to install; "old-programs" makes the fault
 #   no-reports: only a warning, which no metric can have; "remedies-service" makes it
+#   disk-not-known: likewise; "dead-disks" makes it
 #   slow-disk: only a warning, which "health" makes
 #   twins: only a warning, which "members" makes
 #   leader-far: only a warning, which "placement" makes

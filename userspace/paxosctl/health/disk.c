@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The service probes the journal's disk, and each check reads its report. */
+#include <errno.h>
 #include <string.h>
 
 #include "check.h"
 #include "probe.h"
+
+#define NOT_KNOWN	"it is not known whether the journal's disk works: "
 
 static bool takes_part(uint32_t state)
 {
@@ -45,5 +48,9 @@ bool check_disk(struct health *h)
 	else if (r.error)
 		found_fault(h, IS_DISK_FAILS, 0, "a probe of the journal's disk has failed: %s",
 			    strerror(r.error));
+	else if (r.not_known == ESTALE)
+		found_warning(h, IS_DISK_NOT_KNOWN, 0, NOT_KNOWN "its path may name another file");
+	else if (r.not_known)
+		found_warning(h, IS_DISK_NOT_KNOWN, 0, NOT_KNOWN "%s", strerror(r.not_known));
 	return hangs;
 }

@@ -45,6 +45,7 @@ static const struct {
 	[IS_DISK_FAILS] = { "disk-fails",
 		"see \"dmesg\", and stop no other host; the fault ends when the disk works; if the disk is lost, "
 		REPLACE },
+	[IS_DISK_NOT_KNOWN] = { "disk-not-known" },
 	[IS_NO_VOTE] = { "no-vote",
 		"wait, or run \"paxosctl member replace %g node %i\" on a voter" },
 	[IS_MOVING] = { "moving",
