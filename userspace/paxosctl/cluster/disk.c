@@ -33,103 +33,112 @@ int disk_check_place(struct ctl *ctl, const char *journal)
 	return rc || getenv("PAXOS_CONFIG_DIR") ? rc : mount_check_lasting(ctl, journal);
 }
 
-/* The probes return the errno of a disk that fails, or 0. */
-static int probe_open_journal(const void *data)
+static struct disk_result probe_open_journal(const void *data)
 {
 	const struct paxosnl_group *group = data;
-	const struct disk_result result = probe_journal(group->name, group);
 
-	return result.state == DISK_FAILS ? result.error : 0;
+	return probe_journal(group->name, group);
 }
 
 /* The start of the node reports any error, so only a hang matters. */
-static int probe_closed_journal(const void *path)
+static struct disk_result probe_closed_journal(const void *path)
 {
 	uint32_t id, node;
 
 	journal_owner(path, &id, &node);
-	return 0;
+	return (struct disk_result){ DISK_WORKS };
 }
 
 /* Likewise. Reading the entries spares the later lookups the disk. */
-static int probe_directory(const void *path)
+static struct disk_result probe_directory(const void *path)
 {
 	DIR *dir = opendir(path);
 
-	if (!dir)
-		return 0;
-	while (readdir(dir))
-		;
-	fsync(dirfd(dir));
-	closedir(dir);
-	return 0;
+	if (dir) {
+		while (readdir(dir))
+			;
+		fsync(dirfd(dir));
+		closedir(dir);
+	}
+	return (struct disk_result){ DISK_WORKS };
 }
 
-/*
- * Returns the result of @probe, ETIMEDOUT if it hangs, or a negative errno if it cannot run. The
- * child may outlive the command, so it keeps no descriptor that a caller may be reading.
- */
-static int run_in_time(int (*probe)(const void *data), const void *data)
+static const struct disk_result hung = { DISK_FAILS, ETIMEDOUT };
+
+static struct disk_result await_probe(pid_t child, int fd)
 {
-	int ends[2], error = 0;
+	struct disk_result result;
+
+	if (!poll(&(struct pollfd){ fd, POLLIN }, 1, DISK_HANGS_MS))
+		return hung;
+	if (read(fd, &result, sizeof(result)) != sizeof(result))
+		result = (struct disk_result){ DISK_NOT_KNOWN, EINTR };
+	waitpid(child, NULL, 0);
+	return result;
+}
+
+/* The child may outlive the command, so it keeps no descriptor that a caller may be reading. */
+static struct disk_result run_in_time(struct disk_result (*probe)(const void *data),
+				      const void *data)
+{
+	struct disk_result result;
+	int ends[2];
 	pid_t child;
 
 	if (pipe(ends))
-		return -errno;
+		return (struct disk_result){ DISK_NOT_KNOWN, errno };
 	child = fork();
 	if (!child) {
 		dup2(ends[1], STDIN_FILENO);
 		syscall(SYS_close_range, STDIN_FILENO + 1, ~0u, 0);
-		error = probe(data);
-		_exit(write(STDIN_FILENO, &error, sizeof(error)) < 0);
+		result = probe(data);
+		_exit(write(STDIN_FILENO, &result, sizeof(result)) < 0);
 	}
-	if (child < 0)
-		error = -errno;
+	result = (struct disk_result){ DISK_NOT_KNOWN, errno };
 	close(ends[1]);
-	if (!error && !poll(&(struct pollfd){ ends[0], POLLIN }, 1, DISK_HANGS_MS))
-		error = ETIMEDOUT;
-	else if (!error && read(ends[0], &error, sizeof(error)) >= 0)
-		waitpid(child, NULL, 0);
+	if (child > 0)
+		result = await_probe(child, ends[0]);
 	close(ends[0]);
-	return error;
+	return result;
 }
 
 int disk_check_journal(struct ctl *ctl, const struct stored *s)
 {
 	const char *name = s->spec.name, *journal = s->spec.journal;
+	struct disk_result result;
 	struct paxosnl_group group;
 	bool runs;
-	int error;
 	const int rc = cluster_find(ctl, name, &group, &runs);
 
 	if (rc || !*journal || sandbox_root())
 		return rc;
 	if (!runs || !group.journal_file || group.state == PAXOS_STATE_FAILED)
-		error = run_in_time(probe_closed_journal, journal);
+		result = run_in_time(probe_closed_journal, journal);
 	else if (group_cause(ctl->nl, &group) == PAXOS_CAUSE_JOURNAL_HANGS)
-		error = ETIMEDOUT;
+		result = hung;
 	else
-		error = run_in_time(probe_open_journal, &group);
-	if (error < 0)
-		return fail("cannot probe \"%s\": %s", journal, strerror(-error));
-	if (!error)
+		result = run_in_time(probe_open_journal, &group);
+	if (result.state == DISK_NOT_KNOWN)
+		note(ctl, "cannot probe the journal \"%s\" (%s): if its disk was replaced, run \"paxosctl group stop %s\", and repeat this",
+		     journal, strerror(result.error), name);
+	if (result.state != DISK_FAILS)
 		return EXIT_DONE;
-	if (error == ETIMEDOUT)
+	if (result.error == ETIMEDOUT)
 		fail("the journal's disk hangs, see \"dmesg\": " NEW_PATH);
 	else
 		fail("the journal's disk fails (%s): " NEW_PATH ", or run \"paxosctl group stop %s\" before the new disk gets the path \"%s\"",
-		     strerror(error), name, journal);
+		     strerror(result.error), name, journal);
 	return EXIT_REFUSED;
 }
 
 int disk_check_directory(void)
 {
 	const char *path = store_root();
-	const int error = run_in_time(probe_directory, path);
+	const struct disk_result result = run_in_time(probe_directory, path);
 
-	if (error < 0)
-		return fail("cannot probe \"%s\": %s", path, strerror(-error));
-	if (!error)
+	if (result.state == DISK_NOT_KNOWN)
+		return fail("cannot probe \"%s\": %s", path, strerror(result.error));
+	if (result.state == DISK_WORKS)
 		return EXIT_DONE;
 	fail("the disk of \"%s\" hangs, and the node needs that directory: put it on a new disk first",
 	     path);
