@@ -292,6 +292,7 @@ static struct figures stalling_group(void)
 {
 	struct figures f = group_of(3, 100, 100);
 
+	f.paced = true;
 	f.time = 3000000;
 	f.commit += 15000;
 	f.held = 30000;
@@ -302,20 +303,49 @@ static struct figures stalling_group(void)
 	return f;
 }
 
+/* 1,000 writes take about 0.1 ms, and @count take about 400 ms. */
+static struct flush_histogram with_long_flushes(uint64_t count)
+{
+	return (struct flush_histogram){ .limit = 128, .count = { 1000, [12] = count } };
+}
+
 static void stalls_are_blamed_on_the_disk_only_if_its_writes_match(void)
 {
-	const uint64_t squares = 3 * 300000ULL * 300000;
 	struct figures f = stalling_group();
 
+	f.flushes = with_long_flushes(0);
 	check(verdict(&f) == VERDICT_STALLS);
-	f.flush_squares = squares;
+	f.flushes = with_long_flushes(3);
 	check(verdict(&f) == VERDICT_DISK_STALLS);
-	f.flush_squares = squares / 10;
+	f.flushes.limit /= 4;
 	check(verdict(&f) == VERDICT_STALLS);
-	f.flush_squares = squares * 10;
+	f.flushes = with_long_flushes(30);
 	check(verdict(&f) == VERDICT_STALLS);
-	f.flush_squares = squares;
+	f.flushes = with_long_flushes(3);
 	f.reads = true;
+	check(verdict(&f) == VERDICT_STALLS);
+}
+
+static void stall_delays_one_request_without_a_rate(void)
+{
+	struct figures f = group_of(3, 100, 100);
+
+	f.commit += 1200;
+	f.mean += 1200;
+	f.time += 1200000;
+	f.slowest = 400000;
+	f.flushes = with_long_flushes(3);
+	check(verdict(&f) == VERDICT_DISK_STALLS);
+	f.flush += 1150;
+	f.flushing += 1150000;
+	check(verdict(&f) == VERDICT_DISK_STALLS);
+}
+
+static void steady_slow_disk_explains_no_stalls(void)
+{
+	struct figures f = stalling_group();
+
+	f.flushes = (struct flush_histogram){ .limit = 128, .count = { [9] = 60 } };
 	check(verdict(&f) == VERDICT_STALLS);
 }
 
@@ -466,6 +496,8 @@ int main(void)
 	run(late_answer_to_a_read_confirms_no_loss);
 	run(follower_confirms_loss_by_gaps_and_unanswered_repairs);
 	run(stalls_are_blamed_on_the_disk_only_if_its_writes_match);
+	run(stall_delays_one_request_without_a_rate);
+	run(steady_slow_disk_explains_no_stalls);
 	run(steady_overload_is_no_stall);
 	run(narrow_link_is_no_distance);
 	run(queue_on_the_path_is_no_distance);

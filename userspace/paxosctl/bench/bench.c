@@ -43,6 +43,7 @@ static void bench_report(struct bench *b)
 	const struct latencies *l = &b->latencies;
 	struct figures f = {
 		.reads = b->load == &workload_reads,
+		.paced = b->schedule.rate,
 		.size = b->load == &workload_reads ? 0 : b->size,
 		.requests = l->count,
 		.time = b->ended - b->began,

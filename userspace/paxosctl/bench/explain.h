@@ -22,10 +22,19 @@ struct voter_figures {
 	uint64_t last_write;	/* to its journal, exact to a millisecond, or UNMEASURED */
 };
 
+#define FLUSH_BUCKETS	32
+
+/* The writes to this host's journal, by their length. Each bucket doubles the limit. */
+struct flush_histogram {
+	uint64_t limit;		/* of the first bucket */
+	uint64_t count[FLUSH_BUCKETS];
+};
+
 /* The figures of a run. */
 struct figures {
 	/* The bench measures these itself. */
 	bool reads;
+	bool paced;		/* requests come due at a rate, also during a stall */
 	uint64_t size;		/* bytes of each value, 0 for reads */
 	uint64_t requests;	/* at least 1 */
 	uint64_t time;		/* the length of the run */
@@ -55,12 +64,12 @@ struct figures {
 	uint64_t commit;	/* their mean time in the module */
 	uint64_t flush;		/* the mean write to this host's journal, 0 = it has none */
 	uint64_t flushing;	/* the sum of these writes */
-	uint64_t flush_squares;	/* the sum of their squares, within a factor of about two */
 	uint64_t cpu_wait;	/* the sum of the times that the bench has waited for a CPU */
 	uint64_t repairs;
 	uint64_t elections;
 
 	uint64_t unconfirmed;	/* the repairs for which no datagram is known to be missing */
+	struct flush_histogram flushes;
 };
 
 /* The module's counters that show whether datagrams are missing. */

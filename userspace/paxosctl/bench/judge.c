@@ -9,6 +9,7 @@
 #define CROWD		4	/* so many requests at once wait for each other */
 #define VALUE_LONG	512	/* from so many bytes on, a narrow link delays a single value */
 #define STALL_MEDIANS	8	/* ordinary queueing holds up no request for so many medians */
+#define LONG_FLUSH	3	/* buckets above the median: over four times as long */
 
 #define REPAIR_TIMER	1500	/* what a repair takes beside its round trips and flushes */
 #define REPAIR_LEAST	300
@@ -86,16 +87,57 @@ static bool has_stalls(const struct figures *f, uint64_t wait)
 	       f->slowest >= STALL_MEDIANS * f->median;
 }
 
+static uint32_t median_bucket(const struct flush_histogram *h)
+{
+	uint64_t all = 0, below = 0;
+	uint32_t i;
+
+	for (i = 0; i < FLUSH_BUCKETS; i++)
+		all += h->count[i];
+	for (i = 0; i < FLUSH_BUCKETS - 1 && 2 * (below + h->count[i]) < all; i++)
+		below += h->count[i];
+	return i;
+}
+
+/*
+ * Get what the long writes of this host add to the mean, if each lies in the middle of its bucket.
+ * A paced request that comes due during such a write waits for half of it on average.
+ */
+static uint64_t cost_of_long_flushes(const struct figures *f)
+{
+	double sum = 0, squares = 0;
+	uint32_t i;
+
+	for (i = median_bucket(&f->flushes) + LONG_FLUSH; i < FLUSH_BUCKETS; i++) {
+		const double middle = 0.75 * (double)(f->flushes.limit << i);
+
+		sum += (double)f->flushes.count[i] * middle;
+		squares += (double)f->flushes.count[i] * middle * middle;
+	}
+	if (!f->paced)
+		return cost_of_pauses(f, (uint64_t)sum);
+	return (uint64_t)(squares / 2 / (double)MAX(f->time, 1));
+}
+
 /*
  * Do the long writes of this host account for the stalls? If they account for far more, the quorum
  * has not needed this disk.
  */
 static bool has_stalling_disk(const struct figures *f)
 {
-	const uint64_t mean_wait = measured_or_0(f->flush_squares) / 2 / MAX(f->time, 1);
+	const uint64_t mean_wait = cost_of_long_flushes(f);
 	const uint64_t stalls = f->mean - f->median;
 
 	return !f->reads && mean_wait >= stalls / 3 && mean_wait <= 4 * stalls;
+}
+
+/* Without a rate, no backlog forms, and the stalls of the disk hide in its mean flush. */
+static struct suspect suspect_hidden_stalls(const struct figures *f)
+{
+	const uint64_t stalls = f->mean - MIN(f->median, f->mean);
+	const bool found = !f->paced && has_stalls(f, stalls) && has_stalling_disk(f);
+
+	return (struct suspect){ VERDICT_DISK_STALLS, found ? stalls : 0 };
 }
 
 /* Without the module's time, only the waits that the bench has seen itself count. */
@@ -161,6 +203,7 @@ enum bench_verdict bench_judge(const struct figures *f, const struct division *d
 	const bool module_is_full = f->held > f->queued / 2;
 	const struct suspect queue = { module_is_full ? VERDICT_LOAD : VERDICT_QUEUE, f->queued };
 	const struct suspect network = suspect_network(f, &d->floor);
+	const struct suspect hidden = suspect_hidden_stalls(f);
 	struct suspect disk = { VERDICT_DISK, measured_or_0(d->floor.flush) };
 	struct suspect wait = { .time = above_floor - waking.time };
 	struct suspect worst = { VERDICT_NONE, 0 };
@@ -170,6 +213,7 @@ enum bench_verdict bench_judge(const struct figures *f, const struct division *d
 	if (f->sandbox)
 		return VERDICT_SANDBOX;
 	disk.time += behind_writes;
+	disk.time -= MIN(disk.time, hidden.time);
 	wait.time -= behind_writes;
 	/* A second round trip like the first is no sign of another cause. */
 	if (d->floor.goes_on)
@@ -186,6 +230,7 @@ enum bench_verdict bench_judge(const struct figures *f, const struct division *d
 		keep_larger(&worst, network, FLOOR_GOOD);
 		keep_larger(&worst, disk, FLOOR_GOOD);
 		keep_larger(&worst, wait, WAIT_GOOD);
+		keep_larger(&worst, hidden, WAIT_GOOD);
 	}
 	keep_larger(&worst, waking, WAIT_GOOD);
 	keep_larger(&worst, queue, WAIT_GOOD);

@@ -27,17 +27,6 @@ static int totals_counter_cb(const struct paxosnl_counter *counter, void *data)
 	return 0;
 }
 
-/* Take each time to lie in the middle of its bucket. */
-static uint64_t sum_of_squares(const struct paxosnl_histogram *h)
-{
-	uint64_t sum = 0, middle = h->limit * 3 / 4;
-	uint32_t i;
-
-	for (i = 0; i < h->buckets; i++, middle *= 2)
-		sum += h->count[i] * middle * middle;
-	return sum;
-}
-
 static int totals_histogram_cb(const struct paxosnl_histogram *h, void *data)
 {
 	struct totals *t = data;
@@ -52,7 +41,9 @@ static int totals_histogram_cb(const struct paxosnl_histogram *h, void *data)
 	} else if (!strcmp(h->name, "journal-write")) {
 		t->writes = count;
 		t->write_time = h->sum;
-		t->write_squares = sum_of_squares(h);
+		t->flushes.limit = h->limit;
+		for (i = 0; i < h->buckets; i++)
+			t->flushes.count[MIN(i, FLUSH_BUCKETS - 1)] += h->count[i];
 	}
 	return 0;
 }
@@ -74,7 +65,7 @@ static uint64_t read_cpu_wait(void)
 static struct totals read_totals(const struct observer *o)
 {
 	struct totals t = {
-		UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED,
+		UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED, UNMEASURED,
 	};
 
 	paxosnl_histogram_get(o->nl, o->group, totals_histogram_cb, &t);
@@ -194,12 +185,16 @@ static void report_totals(const struct observer *o, struct figures *f)
 {
 	const struct totals before = o->before, after = read_totals(o);
 	const uint64_t fast = measured_or_0(rise(before.fast_decided, after.fast_decided));
+	uint32_t i;
 
 	f->commits = rise(before.commits, after.commits);
 	f->commit = mean_of(rise(before.commit_time, after.commit_time), f->commits);
 	f->flushing = rise(before.write_time, after.write_time);
 	f->flush = mean_of(f->flushing, rise(before.writes, after.writes));
-	f->flush_squares = rise(before.write_squares, after.write_squares);
+	f->flushes.limit = before.flushes.limit;
+	for (i = 0; i < FLUSH_BUCKETS; i++)
+		f->flushes.count[i] = measured_or_0(rise(before.flushes.count[i],
+							 after.flushes.count[i]));
 	f->repairs = rise(before.repairs, after.repairs);
 	f->cpu_wait = rise(before.cpu_wait, after.cpu_wait);
 	f->fast = !f->reads && fast > f->requests / 2;

@@ -14,10 +14,10 @@ struct totals {
 	uint64_t commit_time;
 	uint64_t writes;
 	uint64_t write_time;
-	uint64_t write_squares;
 	uint64_t fast_decided;
 	uint64_t repairs;
 	uint64_t cpu_wait;
+	struct flush_histogram flushes;
 };
 
 /* The round trips to one member, in microseconds. */
