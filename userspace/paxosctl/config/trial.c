@@ -52,10 +52,25 @@ static int trial_step(struct trial *t, bool led)
 	return rc;
 }
 
-/* The full log may be that of the leader, or of this node. */
+/*
+ * The full log may be that of the leader, or of this node. Without the service, only its size tells,
+ * and a busy log is trimmed before it gets that far.
+ */
 static bool may_lack_room(const struct trial *t, const struct census *c)
 {
-	return !t->instance && (t->no_room || c->facts.full || group_filling(&c->group));
+	const bool is_nearly_full = c->group.log_used > c->group.log_size / 8 * 7;
+
+	return !t->instance && (t->no_room || (c->facts.led && (c->facts.full || is_nearly_full)));
+}
+
+/* A filling log need not save the entry, but it gets the time to do so, or to fail. */
+static bool awaits_entry(const struct census *c, uint32_t node, bool votes)
+{
+	struct margin_facts with_room = c->facts;
+
+	with_room.full = 0;
+	return margin_change_awaits(&c->facts, node, votes) ||
+	       margin_change_awaits(&with_room, node, votes);
 }
 
 /*
@@ -72,7 +87,7 @@ int trial_watch(struct trial *t, struct census *c, uint32_t node, bool votes)
 		c->trial = t->instance ? : TRIAL_UNDECIDED;
 		if (census_look(c))
 			return fail_kernel(c->nl, "group \"%s\"", c->name);
-		if (!margin_change_awaits(&c->facts, node, votes) || now_ms() >= end)
+		if (!awaits_entry(c, node, votes) || now_ms() >= end)
 			break;
 		rc = trial_step(t, c->facts.led);
 		if (rc)
