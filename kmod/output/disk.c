@@ -137,9 +137,11 @@ static int disk_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes
 	return disk_transfer(f, ITER_DEST, f->buf, f->pages, block, n);
 }
 
-static bool is_lack_of_space(int err)
+/* A device that was pulled has the size 0, and so refuses each write with ENOSPC, too. */
+static bool is_lack_of_space(const struct paxos_file *f, int err)
 {
-	return err == -ENOSPC || err == -EDQUOT;
+	return (err == -ENOSPC || err == -EDQUOT) &&
+	       i_size_read(f->file->f_mapping->host) >= f->disk.blocks * PAXOS_JOURNAL_BLOCK;
 }
 
 static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
@@ -158,7 +160,7 @@ static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 	if (f->ahead)
 		end_scan(f);
 	err = disk_transfer(f, ITER_SOURCE, f->buf, f->pages, block, n);
-	f->full = is_lack_of_space(err);
+	f->full = is_lack_of_space(f, err);
 	if (S_ISREG(inode->i_mode)) {
 		f->written = true;
 		queue_delayed_work(touch_queue, &f->touch, TOUCH_DELAY);
@@ -235,7 +237,7 @@ static int disk_flush(struct paxos_disk *disk)
 	const int err = vfs_fsync(f->file, 0);
 
 	revert_creds(old);
-	f->full = is_lack_of_space(err);
+	f->full = is_lack_of_space(f, err);
 	return err;
 }
 
