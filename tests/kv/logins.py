@@ -966,7 +966,7 @@ def at_terminal(words, env):
 def commands_of_the_guide_work():
     guide = pathlib.Path(__file__).parents[2] / "Documentation/admin/guide.rst"
     logins, tls = (guide.read_text().split(f"{title}\n---")[1].split("\n---")[0].split("\n===")[0]
-                   for title in ("Require a login", "Serve clients on other hosts"))
+                   for title in ("Enable authentication", "Serve clients on other hosts"))
     output(["ip", "address", "add", "10.0.0.1/32", "dev", "lo"])
     with Group(2, start=False) as group:
         home, said = pathlib.Path(group.dir.name), []
