@@ -83,8 +83,8 @@ int disk_check_place(struct ctl *ctl, const char *journal);
 /* Refuse to go on with the journal of the stored node @s if its disk fails or hangs. */
 int disk_check_journal(struct ctl *ctl, const struct stored *s);
 
-/* Refuse to go on if the disk of the nodes' directories hangs. */
-int disk_check_directory(void);
+/* Refuse to go on if the disk of the nodes' directories hangs or fails. */
+int disk_check_directory(const char *name);
 
 /*
  * Give the stored node @s an empty journal at @path, and stop it. The old journal is neither read

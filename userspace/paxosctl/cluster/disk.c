@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The journal's disk in "cluster join": the check of the old one, and the change to a new one. */
-#include <dirent.h>
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -49,18 +48,12 @@ static struct disk_result probe_closed_journal(const void *path)
 	return (struct disk_result){ DISK_WORKS };
 }
 
-/* Likewise. Reading the entries spares the later lookups the disk. */
-static struct disk_result probe_directory(const void *path)
+/* The start of the node reports the errors that say nothing about the disk. */
+static struct disk_result probe_state_directory(const void *path)
 {
-	DIR *dir = opendir(path);
+	const struct disk_result result = probe_directory(path);
 
-	if (dir) {
-		while (readdir(dir))
-			;
-		fsync(dirfd(dir));
-		closedir(dir);
-	}
-	return (struct disk_result){ DISK_WORKS };
+	return result.state == DISK_FAILS ? result : (struct disk_result){ DISK_WORKS };
 }
 
 static const struct disk_result hung = { DISK_FAILS, ETIMEDOUT };
@@ -131,17 +124,21 @@ int disk_check_journal(struct ctl *ctl, const struct stored *s)
 	return EXIT_REFUSED;
 }
 
-int disk_check_directory(void)
+int disk_check_directory(const char *name)
 {
 	const char *path = store_root();
-	const struct disk_result result = run_in_time(probe_directory, path);
+	const struct disk_result result = run_in_time(probe_state_directory, path);
 
 	if (result.state == DISK_NOT_KNOWN)
 		return fail("cannot probe \"%s\": %s", path, strerror(result.error));
 	if (result.state == DISK_WORKS)
 		return EXIT_DONE;
-	fail("the disk of \"%s\" hangs, and the node needs that directory: put it on a new disk first",
-	     path);
+	if (result.error == ETIMEDOUT)
+		fail("the disk of \"%s\" hangs, and the node needs that directory: put it on a new disk first",
+		     path);
+	else
+		fail("the disk of \"%s\" fails (%s), and the node needs that directory: run \"paxosctl group stop %s\", and mount a new disk there first",
+		     path, strerror(result.error), name);
 	return EXIT_REFUSED;
 }
 

@@ -451,7 +451,8 @@ static int check_disk(struct ctl *ctl, const char *name, const struct join *j)
 	rc = stored_read_keyless(name, &own);
 	if (rc)
 		return rc;
-	return has_other_journal(&own, j) ? disk_check_directory() : disk_check_journal(ctl, &own);
+	return has_other_journal(&own, j) ? disk_check_directory(name) :
+					    disk_check_journal(ctl, &own);
 }
 
 int cluster_join(struct ctl *ctl, int argc, char **argv)

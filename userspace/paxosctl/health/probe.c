@@ -6,6 +6,7 @@
  * The module tells only the journal's path, which may be gone or name another file by now. So the
  * service records which device the path has led to.
  */
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fs.h>
@@ -183,5 +184,23 @@ struct disk_result probe_journal(const char *name, const struct paxosnl_group *g
 	result = judge_open_error(errno);
 	if (result.state == DISK_NOT_KNOWN && recall_device(name, g, &device))
 		return probe_device(&device, result.error);
+	return result;
+}
+
+/* Reading the entries spares the later lookups the disk. */
+struct disk_result probe_directory(const char *path)
+{
+	struct disk_result result = { DISK_WORKS };
+	DIR *dir = opendir(path);
+
+	if (!dir)
+		return judge_open_error(errno);
+	while (readdir(dir))
+		;
+	if (fsync(dirfd(dir)))
+		result = judge_io_error(errno);
+	else if (mount_refuses_writes(dirfd(dir)))
+		result = failed(EROFS);
+	closedir(dir);
 	return result;
 }

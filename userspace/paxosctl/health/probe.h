@@ -18,4 +18,7 @@ struct disk_result {
  */
 struct disk_result probe_journal(const char *name, const struct paxosnl_group *g);
 
+/* Probe the file system of a directory. This too writes nothing, but may hang. */
+struct disk_result probe_directory(const char *path);
+
 #endif /* PAXOSCTL_HEALTH_PROBE_H */
