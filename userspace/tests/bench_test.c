@@ -222,6 +222,17 @@ static void rare_loss_counts_only_without_another_cause(void)
 	check(verdict(&far) == VERDICT_NETWORK);
 }
 
+/* Repairs go before the network, but must not let a third part do so. */
+static void repairs_do_not_hide_the_largest_part(void)
+{
+	struct figures f = group_of(3, 20000, 100);
+
+	delay(&f, 1000, 7000);
+	f.repairs = 20;
+	f.p99 = 3 * f.mean;
+	check(verdict(&f) == VERDICT_NETWORK);
+}
+
 static void repairs_without_missing_datagrams_are_no_loss(void)
 {
 	struct figures f = group_of(3, 100, 100);
@@ -491,6 +502,7 @@ int main(void)
 	run(only_the_disks_of_the_quorum_count);
 	run(loss_needs_repairs_that_show_in_the_latency);
 	run(rare_loss_counts_only_without_another_cause);
+	run(repairs_do_not_hide_the_largest_part);
 	run(repairs_without_missing_datagrams_are_no_loss);
 	run(leader_confirms_loss_by_unanswered_heartbeats);
 	run(late_answer_to_a_read_confirms_no_loss);

@@ -223,8 +223,10 @@ enum bench_verdict bench_judge(const struct figures *f, const struct division *d
 	/* The backlog of a stall is part of the stall. */
 	if (wait.verdict == VERDICT_STALLS || wait.verdict == VERDICT_DISK_STALLS)
 		wait.time += has_stalls(f, wait.time) ? f->queued : 0;
+	keep_larger(&worst, waking, WAIT_GOOD);
+	keep_larger(&worst, queue, WAIT_GOOD);
 	/* Elections and repairs go before a floor that the operator may have chosen. */
-	if (is_fault) {
+	if (is_fault && wait.time >= worst.time) {
 		worst = wait;
 	} else {
 		keep_larger(&worst, network, FLOOR_GOOD);
@@ -232,8 +234,6 @@ enum bench_verdict bench_judge(const struct figures *f, const struct division *d
 		keep_larger(&worst, wait, WAIT_GOOD);
 		keep_larger(&worst, hidden, WAIT_GOOD);
 	}
-	keep_larger(&worst, waking, WAIT_GOOD);
-	keep_larger(&worst, queue, WAIT_GOOD);
 	if (worst.verdict == VERDICT_NONE && has_repairs_in_tail(f, &d->floor, f->p999, 1000))
 		return is_loss_confirmed(f) ? VERDICT_LOSS : VERDICT_STALLS;
 	return worst.verdict;

@@ -67,7 +67,7 @@ static const struct {
 	},
 	[VERDICT_NOT_KNOWN] = {
 		"not-known",
-		"not known; a run that appends at the leader, while no other program there does, tells the most",
+		"not known; a run with \"size 64\" and a low \"rate\" tells the most, if it appends at the leader while no other program there does",
 	},
 	[VERDICT_DISK_STALLS] = {
 		"disk",
