@@ -53,8 +53,8 @@ static int trial_step(struct trial *t, bool led)
 }
 
 /*
- * The full log may be that of the leader, or of this node. Without the service, only its size tells,
- * and a busy log is trimmed before it gets that far.
+ * The full log may be that of the leader, or of this node. Without the service, only its size
+ * tells, and a busy log is trimmed before it gets that far.
  */
 static bool may_lack_room(const struct trial *t, const struct census *c)
 {

@@ -463,7 +463,7 @@ int health_report(struct ctl *ctl, const char *name)
 		       fail_kernel(ctl->nl, "group \"%s\"", name);
 	v = (struct verdict){ now_ms(), h->drops, h->dropped };
 	for (f = h->finding; f < h->finding + h->count; f++) {
-		/* What is not known must raise no alert. */
+		/* A probe without a result must raise no alert. */
 		if (f->kind == IS_DISK_NOT_KNOWN)
 			continue;
 		for (i = 0; i < v.count && strcmp(v.finding[i].id, kind_id(f->kind)); i++)
