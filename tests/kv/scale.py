@@ -30,6 +30,15 @@ def save_snapshot(url):
         return os.path.getsize(f"{home}/file")
 
 
+def time_start(server, size):
+    """Restart the server, until it can answer a linearizable read."""
+    server.stop()
+    began = time.monotonic()
+    server.launch()
+    ktap.wait_for(server.is_ready, LONG)
+    ktap.note(f"{size // MIB} MiB: started in {time.monotonic() - began:.1f} s")
+
+
 def rebuild(size):
     """Return the time, the three servers' CPU time and the new one's heap, for each byte."""
     group = Group(log_size="128M")
@@ -50,6 +59,8 @@ def rebuild(size):
                 assert b"log-size" not in group.ctl(node, "group", "health", "demo").stdout
         assert group[3].said().count("loaded the snapshot") == 1
         check_heap(start, count)
+        time_start(group[3], size)
+        assert "loaded the snapshot" not in group[3].said()
         read_back(group[3], count)
         seconds[size] = start.seconds
         return start.seconds / size, used / size, start.heap / size
@@ -84,10 +95,11 @@ def rebuild_etcd(size):
             client.call("DeleteRange", key=b"absent")
         with Writers(client, Rpc(join("second").url)):
             began = time.monotonic()
-            join("third")
+            third = join("third")
             took = time.monotonic() - began
             ktap.note(f"{size // MIB} MiB: rebuilt in {took:.1f} s")
             assert save_snapshot(first.url) > size
+        time_start(third, size)
     return took
 
 

@@ -48,13 +48,19 @@ class Etcd:
     def __init__(self, port=None, *options, program=None):
         self.url, peer = (f"http://127.0.0.1:{n or next(ports)}" for n in (port, None))
         self.dir, self.peer = tempfile.TemporaryDirectory(), peer
-        self.process = subprocess.Popen(
-            [program or os.environ["ETCD"], "--data-dir", self.dir.name, "--unsafe-no-fsync",
-             "--log-level", "fatal", "--listen-client-urls", self.url,
-             "--advertise-client-urls", self.url, "--listen-peer-urls", peer,
-             "--initial-advertise-peer-urls", peer, "--initial-cluster", f"default={peer}",
-             *options],
-            env={"GOGC": "400", "GOMAXPROCS": "1"})
+        self.line = [
+            program or os.environ["ETCD"], "--data-dir", self.dir.name, "--unsafe-no-fsync",
+            "--log-level", "fatal", "--listen-client-urls", self.url,
+            "--advertise-client-urls", self.url, "--listen-peer-urls", peer,
+            "--initial-advertise-peer-urls", peer, "--initial-cluster", f"default={peer}", *options]
+        self.launch()
+
+    def launch(self):
+        self.process = subprocess.Popen(self.line, env={"GOGC": "400", "GOMAXPROCS": "1"})
+
+    def stop(self):
+        self.process.terminate()
+        self.process.wait(PATIENCE)
 
     def __enter__(self):
         wait_for(lambda: is_ready(self, "/health"))
