@@ -189,6 +189,7 @@ static int store_flush_length(struct journal_store *store)
  * The programs whose values a write has made durable are about to submit more. If the next write
  * began at once, these would wait for two writes. On a slow disk, a short pause lets many share the
  * next one. Only a busy journal pauses: its last batch had several blocks, and more values wait.
+ * One with a backlog does not, because the pause would lower the rate at which it catches up.
  */
 static void store_gather(struct journal_store *store, u32 blocks, ktime_t took)
 {
@@ -197,7 +198,7 @@ static void store_gather(struct journal_store *store, u32 blocks, ktime_t took)
 	struct paxos_group *group = store->group;
 	bool due;
 
-	if (blocks < 2 || us < GATHER_MIN_US || j->pass.next || j->copy.from.number)
+	if (blocks < 2 || us < GATHER_MIN_US || paxos_journal_has_backlog(j))
 		return;
 	spin_lock_bh(&group->lock);
 	due = !paxos_journal_deadline(j, &group->core);

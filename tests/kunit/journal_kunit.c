@@ -963,6 +963,17 @@ static void new_votes_share_a_batch_with_the_rest_of_a_pass(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->slots, 14);
 }
 
+static void backlog_lasts_until_a_batch_has_all_votes(struct kunit *test)
+{
+	struct bed *b = bed_with_votes(test, ten_in_order);
+
+	write_once(b, 0);
+	KUNIT_EXPECT_TRUE(test, paxos_journal_has_backlog(&b->j));
+	write_once(b, 0);
+	put(b, 11, 1, 11, PAXOS_VALUE_MAX);
+	KUNIT_EXPECT_FALSE(test, paxos_journal_has_backlog(&b->j));
+}
+
 static u32 calls_for_a_batch(struct kunit *test, u64 last)
 {
 	struct bed *b = bed_with_votes(test, ten_in_order);
@@ -1343,6 +1354,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(vote_that_changes_during_a_pass_waits),
 	KUNIT_CASE(no_record_is_durable_before_the_prefix_of_its_pass),
 	KUNIT_CASE(new_votes_share_a_batch_with_the_rest_of_a_pass),
+	KUNIT_CASE(backlog_lasts_until_a_batch_has_all_votes),
 	KUNIT_CASE(search_for_older_votes_takes_several_calls),
 	KUNIT_CASE(damage_at_the_end_of_a_turn_is_refused),
 	KUNIT_CASE(batch_of_a_voter_outlasts_another_incarnation),

@@ -114,6 +114,12 @@ struct paxos_journal {
 	u64 at;
 };
 
+/* Did the last batch lack the room for all slots that were waiting when it began? */
+static inline bool paxos_journal_has_backlog(const struct paxos_journal *j)
+{
+	return j->pass.next || j->durable.record < j->pass.record || j->copy.from.number;
+}
+
 u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_core *core);
 void paxos_journal_add_cut(struct paxos_journal *j, const struct paxos_ring_mark *at);
 void paxos_journal_free(struct paxos_journal *j);
