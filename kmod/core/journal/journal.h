@@ -114,7 +114,7 @@ struct paxos_journal {
 	u64 at;
 };
 
-/* Did the last batch lack the room for all slots that were waiting when it began? */
+/* Has the last batch left slots of its pass, or of a copy of the log, unwritten? */
 static inline bool paxos_journal_has_backlog(const struct paxos_journal *j)
 {
 	return j->pass.next || j->durable.record < j->pass.record || j->copy.from.number;
