@@ -100,6 +100,31 @@ static void program_gets_its_words_unchanged(void)
 	check(program_run(verbose, STDOUT_FILENO, said) && !strncmp(said, "1\n2\n", 4));
 }
 
+static void lists_are_read_again_only_after_a_change(void)
+{
+	struct versions v = { 0 };
+
+	check(!system("rm -f boot/* && : >" MODULES "/modules.dep"));
+	check(versions_update_files(&v, ".") && *v.lacks);
+	check(!versions_update_files(&v, ".") && *v.lacks);
+	check(!system("echo paxos.ko: >" MODULES "/modules.dep"));
+	check(versions_update_files(&v, ".") && *v.file && !*v.lacks);
+	check(!system("touch boot/vmlinuz-99.9"));
+	check(versions_update_files(&v, ".") && !strcmp(v.lacks, "99.9"));
+	check(!versions_update_files(&v, ".") && *v.file);
+	check(!system("echo paxos.ko: >lib/modules/99.9/modules.dep"));
+	check(versions_update_files(&v, ".") && !*v.lacks);
+}
+
+static void unreadable_list_proves_nothing_and_is_tried_again(void)
+{
+	struct versions v = { 0 };
+
+	check(!system("rm -f boot/* " MODULES "/modules.dep && mkdir " MODULES "/modules.dep"));
+	check(versions_update_files(&v, ".") && !*v.lacks);
+	check(versions_update_files(&v, "."));
+}
+
 int main(void)
 {
 	char root[] = "/tmp/version.XXXXXX";
@@ -111,6 +136,8 @@ int main(void)
 	run(loaded_module_without_version_is_0_1);
 	run(only_the_module_paxos_is_found);
 	run(newest_kernel_needs_the_module);
+	run(lists_are_read_again_only_after_a_change);
+	run(unreadable_list_proves_nothing_and_is_tried_again);
 	run(program_gets_its_words_unchanged);
 	return system("rm -rf boot lib sys") || rmdir(root) ? 2 : finish();
 }

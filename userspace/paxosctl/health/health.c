@@ -453,7 +453,9 @@ int health_report(struct ctl *ctl, const char *name)
 
 	if (module_is_loaded() && ctl_open(ctl))
 		return EXIT_USAGE;
-	versions_find_files(&module, "");
+	report_read_module_files(&module);
+	if (versions_update_files(&module, ""))
+		report_module_files(&module);
 	if (*module.file)
 		report_module();
 	disk_probe(ctl->nl, name);

@@ -318,6 +318,12 @@ bool program_run(const char * const *argv, int stream, char said[SAID_MAX]);
 
 #define VERSION_MAX	64
 
+/* This changes whenever a kernel's list of modules does. All zero = there is no list. */
+struct list_stamp {
+	uint64_t device, inode;
+	int64_t size, seconds, nanoseconds;
+};
+
 /**
  * struct versions - the kernel module on this host
  * @loaded: version of the loaded module, empty = none is loaded
@@ -325,15 +331,20 @@ bool program_run(const char * const *argv, int stream, char said[SAID_MAX]);
  * @file: the file that modprobe would load, empty = none
  * @lacks: the kernel of the next boot, if its list of modules lacks this one; otherwise empty. A
  *	container has no list.
+ * @next: the kernel of the next boot
+ * @lists: the lists of the running kernel and of @next, from which @file and @lacks come
  */
 struct versions {
 	char loaded[VERSION_MAX];
 	char installed[VERSION_MAX];
 	char file[PATH_MAX];
 	char lacks[NAME_MAX + 1];
+	char next[NAME_MAX + 1];
+	struct list_stamp lists[2];
 };
 
 void versions_find_files(struct versions *v, const char *root);
+bool versions_update_files(struct versions *v, const char *root);
 void versions_read_loaded(struct versions *v, const char *root);
 void versions_read(struct versions *v, const char *root);
 bool versions_outdated(const struct versions *v);

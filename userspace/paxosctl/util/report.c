@@ -24,6 +24,7 @@
 #define STATUS	(TROUBLES + 8)
 #define DISK	(TROUBLES + 9)
 #define DEVICE	(TROUBLES + 10)
+#define FILES	(TROUBLES + 11)	/* of the host, not of a group */
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -366,6 +367,18 @@ bool report_had_module(void)
 	char path[PATH_MAX];
 
 	return !access(module_path(path), F_OK);
+}
+
+void report_module_files(const struct versions *v)
+{
+	report_write("", FILES, v, sizeof(*v));
+}
+
+void report_read_module_files(struct versions *v)
+{
+	if (!report_read("", FILES, v, sizeof(*v)) || !memchr(v->file, 0, sizeof(v->file)) ||
+	    !memchr(v->lacks, 0, sizeof(v->lacks)) || !memchr(v->next, 0, sizeof(v->next)))
+		memset(v, 0, sizeof(*v));
 }
 
 void report_forget(const char *group)

@@ -172,6 +172,10 @@ size_t report_read_status(const char *group, void *bytes, size_t room);
 void report_module(void);
 bool report_had_module(void);
 
+/* The last result of versions_update_files(), which all checks share. All zero = there is none. */
+void report_module_files(const struct versions *v);
+void report_read_module_files(struct versions *v);
+
 void report_forget(const char *group);
 
 #endif /* PAXOSCTL_REPORT_H */

@@ -38,7 +38,25 @@ void versions_read_loaded(struct versions *v, const char *root)
 		fclose(file);
 }
 
-/* The service reads the list every ten seconds, and it has thousands of lines. */
+static const char *list_path(const char *root, const char *kernel, char path[PATH_MAX])
+{
+	snprintf(path, PATH_MAX, "%s/lib/modules/%s/modules.dep", root, kernel);
+	return path;
+}
+
+static struct list_stamp stamp_list(const char *root, const char *kernel)
+{
+	char path[PATH_MAX];
+	struct stat list;
+
+	if (stat(list_path(root, kernel, path), &list))
+		return (struct list_stamp){ 0 };
+	return (struct list_stamp){
+		list.st_dev, list.st_ino, list.st_size, list.st_ctim.tv_sec, list.st_ctim.tv_nsec
+	};
+}
+
+/* The list has thousands of lines. */
 static void skip_other_modules(FILE *file)
 {
 	char block[16384];
@@ -59,18 +77,18 @@ static void skip_other_modules(FILE *file)
 /*
  * A line of modules.dep is "FILE: DEPENDENCY...". modinfo could find the file too, but this way
  * "group health" starts no program on a host where the module is not installed. Returns false if
- * @kernel has no such list.
+ * @kernel has no such list, or it cannot be read.
  */
 static bool find_module(const char *root, const char *kernel, char found[PATH_MAX])
 {
 	char path[PATH_MAX], *line = NULL;
 	const char *name;
 	size_t size = 0;
+	bool is_read;
 	FILE *file;
 
 	*found = '\0';
-	snprintf(path, sizeof(path), "%s/lib/modules/%s/modules.dep", root, kernel);
-	file = fopen(path, "re");
+	file = fopen(list_path(root, kernel, path), "re");
 	if (!file)
 		return false;
 	skip_other_modules(file);
@@ -84,9 +102,10 @@ static bool find_module(const char *root, const char *kernel, char found[PATH_MA
 		else
 			snprintf(found, PATH_MAX, "%s/lib/modules/%s/%s", root, kernel, line);
 	}
+	is_read = *found || feof(file);
 	free(line);
 	fclose(file);
-	return true;
+	return is_read;
 }
 
 /*
@@ -114,24 +133,50 @@ static void find_next_kernel(const char *root, char kernel[NAME_MAX + 1])
 		closedir(dir);
 }
 
+/* Returns true if the list of @kernel lacks the module. One that cannot be read loses its stamp. */
+static bool list_lacks(const char *root, const char *kernel, struct list_stamp *stamp,
+		       char found[PATH_MAX])
+{
+	if (find_module(root, kernel, found))
+		return !*found;
+	*stamp = (struct list_stamp){ 0 };
+	return false;
+}
+
+/*
+ * Bring the result of an earlier versions_find_files() up to date. Returns false, without reading
+ * the lists of modules, if they are still the same.
+ */
+bool versions_update_files(struct versions *v, const char *root)
+{
+	struct versions now = { 0 };
+	struct utsname running;
+	char file[PATH_MAX];
+	bool lacks;
+
+	if (sandbox_root())
+		return false;
+	uname(&running);
+	snprintf(now.next, sizeof(now.next), "%s", running.release);
+	find_next_kernel(root, now.next);
+	now.lists[0] = stamp_list(root, running.release);
+	now.lists[1] = stamp_list(root, now.next);
+	if (!strcmp(now.next, v->next) && !memcmp(now.lists, v->lists, sizeof(now.lists)))
+		return false;
+	lacks = list_lacks(root, running.release, &now.lists[0], now.file);
+	if (strcmp(now.next, running.release))
+		lacks = list_lacks(root, now.next, &now.lists[1], file);
+	if (lacks)
+		memcpy(now.lacks, now.next, sizeof(now.lacks));
+	*v = now;
+	return true;
+}
+
 /* Like versions_read(), without the versions themselves. */
 void versions_find_files(struct versions *v, const char *root)
 {
-	char next[NAME_MAX + 1], file[PATH_MAX];
-	struct utsname running;
-	bool lacks;
-
 	memset(v, 0, sizeof(*v));
-	if (sandbox_root())
-		return;
-	uname(&running);
-	lacks = find_module(root, running.release, v->file) && !*v->file;
-	snprintf(next, sizeof(next), "%s", running.release);
-	find_next_kernel(root, next);
-	if (strcmp(next, running.release))
-		lacks = find_module(root, next, file) && !*file;
-	if (lacks)
-		memcpy(v->lacks, next, sizeof(next));
+	versions_update_files(v, root);
 }
 
 /* @root is "" except in tests. */
