@@ -214,6 +214,25 @@ static void busy_loop_leaves_the_tasks_a_share(void)
 	check(turn() == TURN_TIME);
 }
 
+static uint64_t time_owed_after(uint64_t step_time)
+{
+	uint64_t ended;
+
+	begin();
+	add(0, 0, CLASS_ANSWERS, step_time, FOREVER);
+	turn();
+	for (ended = now; tasks_owe_time(&clocks);)
+		now++;
+	return now - ended;
+}
+
+static void overrun_is_repaid_up_to_a_limit(void)
+{
+	check(time_owed_after(10) == 0);
+	check(time_owed_after(TURN_TIME + 200) == 200);
+	check(time_owed_after(SECOND) == REPAY_MAX);
+}
+
 int main(void)
 {
 	run(turn_ends_within_a_step_of_its_time);
@@ -225,5 +244,6 @@ int main(void)
 	run(atomic_step_costs_its_class_little_afterwards);
 	run(turn_for_one_class_is_not_charged);
 	run(busy_loop_leaves_the_tasks_a_share);
+	run(overrun_is_repaid_up_to_a_limit);
 	return finish();
 }

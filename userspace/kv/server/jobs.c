@@ -118,10 +118,19 @@ static void run_step(struct task *task)
 		conn_prepare(conn);
 }
 
+/*
+ * Otherwise a read waits for one long step before its barrier, and for another after it. The loop
+ * polls meanwhile, because its shortest sleep is longer than that step.
+ */
+static bool yields_to_reads(void)
+{
+	return reads_expect_barrier(REPAY_MAX) && tasks_owe_time(&clocks);
+}
+
 void jobs_run(void)
 {
 	read_ahead(false);
-	if (tasks_are_due(ALL_CLASSES)) {
+	if (tasks_are_due(ALL_CLASSES) && !yields_to_reads()) {
 		/* The short answers of this turn do not wait for the background work. */
 		conns_flush();
 		tasks_run(ALL_CLASSES, &clocks);

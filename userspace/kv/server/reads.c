@@ -37,6 +37,7 @@ struct barrier {
 static struct barrier flying[BARRIERS_MAX];
 static unsigned int n_flying;
 static uint64_t round_trip, paced_until;
+static uint64_t shortest_trip = UINT64_MAX;	/* under the present leader */
 static uint64_t wanted, begun, reached, reported;
 static bool paused;	/* until the next tick, after a failure */
 
@@ -95,6 +96,15 @@ static void read_end(struct read *r, read_cb cb)
 	pool_give(r);
 }
 
+/* A round trip includes the steps that have run meanwhile, so only the shortest shows the path. */
+static void note_trip(uint64_t time)
+{
+	static uint32_t leader;
+
+	shortest_trip = leader == server.info.leader ? MIN(shortest_trip, time) : time;
+	leader = server.info.leader;
+}
+
 static void barrier_done(const struct paxosnl_receipt *receipt, void *slot)
 {
 	struct barrier *b = slot;
@@ -102,6 +112,7 @@ static void barrier_done(const struct paxosnl_receipt *receipt, void *slot)
 	if (!receipt->status) {
 		reached = MAX(reached, b->number);
 		round_trip = server.now - b->begun_at;
+		note_trip(round_trip);
 	} else {
 		paused = true;
 		wanted = begun + 1;
@@ -154,6 +165,12 @@ static struct read *first_due(struct read *r)
 	while (r && r->barrier > reached)
 		r = TAILQ_NEXT(r, link);
 	return r;
+}
+
+bool reads_expect_barrier(uint64_t within)
+{
+	return n_flying && !TAILQ_EMPTY(&reads) && server.serving && silent_ticks <= 1 &&
+	       shortest_trip <= within;
 }
 
 bool reads_can_serve(void)

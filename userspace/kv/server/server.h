@@ -211,6 +211,8 @@ bool reads_begin_barrier(void);
 int reads_wait_time(void);
 /* Returns true if a barrier was reached since the last call. Sets the time that it has taken. */
 bool reads_confirmed(uint64_t *silence);
+/* Does a read wait for a barrier that is likely to pass within so many us? */
+bool reads_expect_barrier(uint64_t within);
 bool reads_can_serve(void);
 void reads_serve(void);
 /* Counts the work for an answer against this turn of the loop. */

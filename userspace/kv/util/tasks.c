@@ -11,6 +11,7 @@ static unsigned int due;	/* the classes that have tasks */
 static uint64_t virtual_time;	/* &class.used at the start of the last slice */
 static uint64_t (*now)(void);
 static uint64_t turn_end;
+static uint64_t repaid_at;	/* 0 = the last turn has ended in time */
 static uint64_t waiting_since;	/* CPU time after the last turn, 0 = that has left no work */
 
 static void add_queue(struct task_queue *queue, enum task_class class)
@@ -55,6 +56,11 @@ void task_cancel(struct task *task)
 bool tasks_are_due(unsigned int classes)
 {
 	return due & classes;
+}
+
+bool tasks_owe_time(const struct task_clocks *clocks)
+{
+	return repaid_at && clocks->now() < repaid_at;
 }
 
 bool turn_is_over(void)
@@ -111,6 +117,8 @@ void tasks_run(unsigned int classes, const struct task_clocks *clocks)
 		if (classes == ALL_CLASSES)
 			c->used += MIN(MAX(ended - began, 1), CHARGE_MAX);
 	}
-	if (classes == ALL_CLASSES)
-		waiting_since = due ? clocks->cpu() : 0;
+	if (classes != ALL_CLASSES)
+		return;
+	waiting_since = due ? clocks->cpu() : 0;
+	repaid_at = began > turn_end ? began + MIN(began - turn_end, REPAY_MAX) : 0;
 }

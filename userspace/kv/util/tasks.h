@@ -13,6 +13,7 @@
 #define TURN_TIME	150	/* us */
 #define TURN_TIME_MAX	2000
 #define TURN_SHARE	4
+#define REPAY_MAX	300	/* us; enough for a barrier on a LAN */
 #define CHARGE_MAX	2000	/* us; a class is not punished for an atomic step or a preemption */
 
 enum task_class {
@@ -57,6 +58,11 @@ void task_cancel(struct task *task);
 bool tasks_are_due(unsigned int classes);
 /* Runs steps for one turn, and at least one. */
 void tasks_run(unsigned int classes, const struct task_clocks *clocks);
+/*
+ * A step may overrun its turn, as when it waits for the disk. Returns true for as long again as the
+ * last turn has overrun, up to REPAY_MAX. In that time the caller may hold the next turn back.
+ */
+bool tasks_owe_time(const struct task_clocks *clocks);
 /* For a step, which should then end. */
 bool turn_is_over(void);
 
