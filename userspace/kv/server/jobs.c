@@ -119,18 +119,13 @@ static void run_step(struct task *task)
 }
 
 /*
- * Otherwise a read waits for one long step before its barrier, and for another after it. The loop
- * polls meanwhile, because its shortest sleep is longer than that step.
+ * With @may_yield, an overrun is repaid. Otherwise a read would wait for one long step before its
+ * barrier, and for another after it. The loop polls meanwhile, because it cannot sleep so briefly.
  */
-static bool yields_to_reads(void)
-{
-	return reads_expect_barrier(REPAY_MAX) && tasks_owe_time(&clocks);
-}
-
-void jobs_run(void)
+void jobs_run(bool may_yield)
 {
 	read_ahead(false);
-	if (tasks_are_due(ALL_CLASSES) && !yields_to_reads()) {
+	if (tasks_are_due(ALL_CLASSES) && !(may_yield && tasks_owe_time(&clocks))) {
 		/* The short answers of this turn do not wait for the background work. */
 		conns_flush();
 		tasks_run(ALL_CLASSES, &clocks);

@@ -127,7 +127,7 @@ void server_turn(int timeout)
 	defragment_step();
 	conns_set_ready(can_serve());
 	reads_serve();
-	jobs_run();
+	jobs_run(reads_expect_barrier(REPAY_MAX));
 	conns_flush();
 	calls_offer_room();
 	compact();

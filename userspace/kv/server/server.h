@@ -391,7 +391,7 @@ void job_expect(struct job *job, uint64_t bytes);
 /* Makes this turn of the loop spend so much on events, however long that takes. */
 void jobs_allow(uint64_t visits);
 /* Runs the background work of one turn, which includes the tasks that are no jobs. */
-void jobs_run(void);
+void jobs_run(bool may_yield);
 
 /* pages.c */
 void page_serve(struct call *call);
