@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* See lock_file.h. */
+#undef _FORTIFY_SOURCE	/* its inline open() would hide the target of the alias below */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
@@ -20,7 +21,7 @@ static __thread struct {
 /*
  * LMDB derives the name of the lock file from that of the store, and a link under that name would
  * mislead earlier releases after a crash. So this function stands between LMDB and the C library.
- * The labels keep both names independent of _FILE_OFFSET_BITS and _FORTIFY_SOURCE.
+ * The labels keep both names independent of _FILE_OFFSET_BITS.
  */
 #pragma GCC visibility push(default)
 int open_or_take(const char *path, int flags, ...) __asm__("open");
