@@ -119,6 +119,50 @@ static void all_candidates_get_the_spacing_of_the_leader(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_survey_longest_trip(cluster_core(c, 2)), 200);
 }
 
+/*
+ * Node 2 gets a round, @interval ms after the last one. Node 3 is @trip ms away, and has answered a
+ * HELLO @age ms ago. Returns the nodes that node 2 asks again.
+ */
+static u64 asked_in_round(struct kunit *test, u32 interval, u32 trip, u32 age)
+{
+	const struct paxos_msg round = { .type = PAXOS_WIRE_PING, .ping.round = true };
+	struct cluster *c = new_group(test);
+	struct paxos_core *core = cluster_core(c, 2);
+	const struct paxos_out *hello;
+
+	cluster_pass(c, 2500);
+	core->survey.asked_at = core->now - interval;
+	core->peer[2].answered_at = core->now - age;
+	core->peer[2].pings = (struct paxos_pings){
+		.answered_at = core->now, .lowest = { 1000 * trip, 1000 * trip },
+	};
+	KUNIT_ASSERT_EQ(test, cluster_receive(c->node[1], 1, &round), PAXOS_REASON_OK);
+	if (!cluster_outs(c->node[1], PAXOS_WIRE_HELLO))
+		return 0;
+	hello = cluster_out(c->node[1], PAXOS_WIRE_HELLO, 0);
+	return hello->msg.hello.nonce ? hello->to : 0;
+}
+
+static void follower_renews_the_answer_of_a_far_voter(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, asked_in_round(test, 50, 50, 300), paxos_node_bit(3));
+}
+
+static void recent_answer_is_not_renewed(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, asked_in_round(test, 50, 50, 200), 0);
+}
+
+static void answer_of_a_near_voter_is_not_renewed(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, asked_in_round(test, 50, 10, 300), 0);
+}
+
+static void idle_group_renews_no_answers(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, asked_in_round(test, 2000, 50, 300), 0);
+}
+
 static void leader_does_not_resign_to_a_silenced_voter(struct kunit *test)
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_RESIGN, .successor = 3 };
@@ -218,6 +262,10 @@ static struct kunit_case survey_cases[] = {
 	KUNIT_CASE(voter_of_an_earlier_release_is_not_asked),
 	KUNIT_CASE(round_trip_delays_a_failover_by_at_most_500_ms),
 	KUNIT_CASE(all_candidates_get_the_spacing_of_the_leader),
+	KUNIT_CASE(follower_renews_the_answer_of_a_far_voter),
+	KUNIT_CASE(recent_answer_is_not_renewed),
+	KUNIT_CASE(answer_of_a_near_voter_is_not_renewed),
+	KUNIT_CASE(idle_group_renews_no_answers),
 	KUNIT_CASE(leader_does_not_resign_to_a_silenced_voter),
 	KUNIT_CASE(successor_is_chosen_by_its_cost_or_else_by_its_distance),
 	KUNIT_CASE(successor_that_declines_comes_after_its_equals),
