@@ -120,8 +120,8 @@ static void all_candidates_get_the_spacing_of_the_leader(struct kunit *test)
 }
 
 /*
- * Node 2 gets a round, @interval ms after the last one. Node 3 is @trip ms away, and has answered a
- * HELLO @age ms ago. Returns the nodes that node 2 asks again.
+ * Node 2 gets a round, @interval ms after the last one. The leader and node 3 are @trip ms away,
+ * and have answered a HELLO @age ms ago. Returns the nodes that node 2 asks again.
  */
 static u64 asked_in_round(struct kunit *test, u32 interval, u32 trip, u32 age)
 {
@@ -129,13 +129,16 @@ static u64 asked_in_round(struct kunit *test, u32 interval, u32 trip, u32 age)
 	struct cluster *c = new_group(test);
 	struct paxos_core *core = cluster_core(c, 2);
 	const struct paxos_out *hello;
+	int i;
 
 	cluster_pass(c, 2500);
 	core->survey.asked_at = core->now - interval;
-	core->peer[2].answered_at = core->now - age;
-	core->peer[2].pings = (struct paxos_pings){
-		.answered_at = core->now, .lowest = { 1000 * trip, 1000 * trip },
-	};
+	for (i = 0; i <= 2; i += 2) {
+		core->peer[i].answered_at = core->now - age;
+		core->peer[i].pings = (struct paxos_pings){
+			.answered_at = core->now, .lowest = { 1000 * trip, 1000 * trip },
+		};
+	}
 	KUNIT_ASSERT_EQ(test, cluster_receive(c->node[1], 1, &round), PAXOS_REASON_OK);
 	if (!cluster_outs(c->node[1], PAXOS_WIRE_HELLO))
 		return 0;
