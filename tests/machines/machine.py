@@ -140,10 +140,14 @@ class Machine:
         self.shell.send(f'{command}; echo "@ $?"')
 
     def end(self):
+        """Returns the command's output. Its last line may be incomplete, and precede the status."""
         text = ''
-        while (line := self.shell.receive()) and not line.startswith('@ '):
+        while not (status := re.search(r'@ (\d+)\n', line := self.shell.receive())):
+            if not line:
+                sys.exit(f'node {self.node}: {text}')
             text += line
-        if line != '@ 0\n':
+        text += line[:status.start()]
+        if status[1] != '0':
             sys.exit(f'node {self.node}: {text}')
         return text
 
