@@ -386,8 +386,7 @@ def check_values():
 
 
 def boot():
-    if not os.path.exists('memory'):
-        hosts[0].boot_once()
+    hosts[0].boot_once()
     for host in hosts:
         host.resume()
     for host in hosts:
