@@ -100,12 +100,16 @@ struct paxos_journal_slot {
 #define PAXOS_JOURNAL_LIVE	1	/* all initial voters have adopted the identity */
 #define PAXOS_JOURNAL_OLD	2	/* the journal is an old copy: the node must not vote */
 #define PAXOS_JOURNAL_REMOVED	4	/* the group has removed the node */
+/* Releases before 0.8 ignore the following flags, and do not set them in their own batches. */
+#define PAXOS_JOURNAL_SETTLED	8	/* no batch up to this one has a slot above the prefix */
+#define PAXOS_JOURNAL_DIVERGED	16	/* a member has had another log */
 
 /**
  * struct paxos_journal_node - the state of the node apart from its log
  * @incarnation: random number that identifies the state in the journal
  * @boot: how often the node started with this journal
- * @flags: PAXOS_JOURNAL_LIVE, PAXOS_JOURNAL_OLD, PAXOS_JOURNAL_REMOVED
+ * @flags: PAXOS_JOURNAL_LIVE, PAXOS_JOURNAL_OLD, PAXOS_JOURNAL_REMOVED, PAXOS_JOURNAL_SETTLED,
+ *	PAXOS_JOURNAL_DIVERGED
  * @members: number of &struct paxos_journal_member that follow this struct
  * @voters: number of &struct paxos_wire_voter that follow the members, one for each voter of the
  *	first membership; 0 = the group has no identity yet
