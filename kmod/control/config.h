@@ -57,6 +57,7 @@ struct paxos_timing {
  * @fast: true if leaders are to start fast rounds
  * @timing: heartbeats and election timeouts
  * @trimming: when the log is to be trimmed; policy 0 = manually
+ * @scrub: interval between two scrubs in ms, 0 = only on request; NULL = the default
  * @manual_return: true if the node is not to get its vote back automatically after it has lost
  *	its memory
  * @key: the key, PAXOS_KEY_LEN bytes; NULL = datagrams are not authenticated ("auth none")
@@ -84,6 +85,7 @@ struct paxos_group_params {
 	bool fast;
 	struct paxos_timing timing;
 	struct paxos_trimming trimming;
+	const u32 *scrub;
 	bool manual_return;
 	const u8 *key;
 	const char *key_file;
@@ -105,6 +107,7 @@ struct paxos_group_params {
  * @dscp: code point of the packets, NULL = no change
  * @fwmark: mark of the packets, NULL = no change
  * @encrypt: 1 or 0 for the setting "encrypt", NULL = no change
+ * @scrub: interval between two scrubs in ms, 0 = only on request; NULL = no change
  */
 struct paxos_group_change {
 	u64 log_size;
@@ -116,12 +119,14 @@ struct paxos_group_change {
 	const u32 *dscp;
 	const u32 *fwmark;
 	const u32 *encrypt;
+	const u32 *scrub;
 };
 
 int paxos_group_add(struct paxos_net *home, const struct paxos_group_params *params,
 		    struct netlink_ext_ack *extack);
 int paxos_group_set(struct paxos_group *group, const struct paxos_group_change *change,
 		    struct netlink_ext_ack *extack);
+u64 paxos_group_request_scrub(struct paxos_group *group);
 int paxos_group_del(struct paxos_group *group, struct netlink_ext_ack *extack);
 void paxos_group_end(struct paxos_net *home);
 

@@ -152,6 +152,19 @@ int paxos_follow_journal(struct paxos_channel *ch, struct paxos_group *group,
 	return dead ? follow_refuse(why, -ENODEV, "the group was deleted") : 0;
 }
 
+int paxos_follow_scrub(struct paxos_channel *ch, struct paxos_group *group,
+		       union paxos_follow_call *call, const char **why)
+{
+	bool dead;
+
+	spin_lock_bh(&group->lock);
+	dead = group->dead;
+	call->scrub.interval = group->scrub.interval;
+	call->scrub.request = group->scrub.request;
+	spin_unlock_bh(&group->lock);
+	return dead ? follow_refuse(why, -ENODEV, "the group was deleted") : 0;
+}
+
 /**
  * struct batch - entries that a read has looked up
  * @skims: the read leaves out the bytes of the applications' values

@@ -34,6 +34,16 @@ struct paxos_trimming {
 };
 
 /**
+ * struct paxos_scrub - when the stored data of this node is to be verified
+ * @interval: time between two scrubs in ms, 0 = only on request
+ * @request: number of the operator's last request, 0 = none
+ */
+struct paxos_scrub {
+	u32 interval;
+	u64 request;
+};
+
+/**
  * struct paxos_group - a group at this node
  * @id: the group's id on the wire
  * @name: the group's name on this host, padded with zeros, because it is a hash key
@@ -64,6 +74,7 @@ struct paxos_trimming {
  * @journal_size: length of the journal in bytes, 0 = no journal has been read
  * @write_time: durations of the writes to the journal
  * @trimming: when the log is to be trimmed
+ * @scrub: when the stored data is to be verified
  * @sequence: sequence number of the last datagram that this node sent
  * @outputs: scratch memory of the steps whose outboxes wait to be sent, newest first; entries are
  *	added under @lock and removed under @output_lock
@@ -121,6 +132,7 @@ struct paxos_group {
 	u64 journal_size;
 	struct paxos_histogram write_time;
 	struct paxos_trimming trimming;
+	struct paxos_scrub scrub;
 	u64 sequence;
 	struct llist_head outputs;
 	spinlock_t output_lock;	/* orders datagrams and events */

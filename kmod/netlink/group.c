@@ -209,6 +209,7 @@ static int get_params(struct genl_info *info, struct paxos_group_params *params)
 	params->id = nla_get_u32(attrs[PAXOS_A_GROUP_ID]);
 	params->node = nla_get_u32(attrs[PAXOS_A_GROUP_NODE]);
 	params->dev = get_optional(info, PAXOS_A_GROUP_DEV);
+	params->scrub = get_optional(info, PAXOS_A_GROUP_SCRUB);
 	if (attrs[PAXOS_A_GROUP_DSCP])
 		params->marks.dscp = nla_get_u32(attrs[PAXOS_A_GROUP_DSCP]);
 	if (attrs[PAXOS_A_GROUP_FWMARK])
@@ -301,7 +302,8 @@ int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 			     attrs[PAXOS_A_GROUP_TIMEOUT_MIN] || attrs[PAXOS_A_GROUP_TRIM_POLICY] ||
 			     attrs[PAXOS_A_GROUP_KEEP] || attrs[PAXOS_A_GROUP_DSCP] ||
 			     attrs[PAXOS_A_GROUP_FWMARK] || attrs[PAXOS_A_GROUP_ENCRYPT] ||
-			     attrs[PAXOS_A_GROUP_TIMEOUT_MAX] || attrs[PAXOS_A_GROUP_KEY];
+			     attrs[PAXOS_A_GROUP_TIMEOUT_MAX] || attrs[PAXOS_A_GROUP_KEY] ||
+			     attrs[PAXOS_A_GROUP_SCRUB];
 	const bool moves = attrs[PAXOS_A_GROUP_IPV4] || attrs[PAXOS_A_GROUP_IPV6] ||
 			   attrs[PAXOS_A_GROUP_PORT];
 	int error;
@@ -324,6 +326,7 @@ int paxos_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
 	change.dscp = get_optional(info, PAXOS_A_GROUP_DSCP);
 	change.fwmark = get_optional(info, PAXOS_A_GROUP_FWMARK);
 	change.encrypt = get_optional(info, PAXOS_A_GROUP_ENCRYPT);
+	change.scrub = get_optional(info, PAXOS_A_GROUP_SCRUB);
 	change.force = nla_get_flag(attrs[PAXOS_A_GROUP_FORCE]);
 	error = get_key(info, &change.key, &change.key_file) ? :
 		get_log_size(info, &change.log_size) ? :
@@ -400,5 +403,23 @@ int paxos_nl_group_recover_doit(struct sk_buff *skb, struct genl_info *info)
 		return PTR_ERR(head);
 	error = paxos_nl_step(info, &event) ? :
 		put_recovered(reply, group, event.recovered.prefix, event.recovered.highest);
+	return paxos_nl_reply_end(reply, head, error, info);
+}
+
+int paxos_nl_group_scrub_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	struct paxos_group *group = paxos_nl_group(info);
+	struct sk_buff *reply;
+	u64 request;
+	void *head;
+	int error;
+
+	head = paxos_nl_reply_begin(&reply, PAXOS_NL_MESSAGE_SIZE, info, PAXOS_CMD_GROUP_SCRUB);
+	if (IS_ERR(head))
+		return PTR_ERR(head);
+	request = paxos_group_request_scrub(group);
+	paxos_notify_group(group);
+	error = paxos_nlmsg_put_group(reply, group) ? :
+		paxos_nlmsg_put_u64(reply, PAXOS_A_GROUP_SCRUB_REQUEST, request);
 	return paxos_nl_reply_end(reply, head, error, info);
 }

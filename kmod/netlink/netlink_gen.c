@@ -18,7 +18,7 @@ static const struct nla_policy paxos_group_get_nl_policy[PAXOS_A_GROUP_NAME + 1]
 };
 
 /* PAXOS_CMD_GROUP_NEW - do */
-static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_ENCRYPT + 1] = {
+static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_SCRUB + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_GROUP_NODE] = NLA_POLICY_RANGE(NLA_U32, 1, PAXOS_NODE_MAX),
@@ -52,10 +52,11 @@ static const struct nla_policy paxos_group_new_nl_policy[PAXOS_A_GROUP_ENCRYPT +
 	[PAXOS_A_GROUP_PUBLIC_IPV6] = NLA_POLICY_EXACT_LEN(16),
 	[PAXOS_A_GROUP_PUBLIC_PORT] = { .type = NLA_U16, },
 	[PAXOS_A_GROUP_ENCRYPT] = NLA_POLICY_MAX(NLA_U32, 1),
+	[PAXOS_A_GROUP_SCRUB] = { .type = NLA_U32, },
 };
 
 /* PAXOS_CMD_GROUP_SET - do */
-static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_ENCRYPT + 1] = {
+static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_SCRUB + 1] = {
 	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_GROUP_IPV4] = { .type = NLA_U32, },
@@ -78,6 +79,7 @@ static const struct nla_policy paxos_group_set_nl_policy[PAXOS_A_GROUP_ENCRYPT +
 	[PAXOS_A_GROUP_PUBLIC_PORT] = { .type = NLA_U16, },
 	[PAXOS_A_GROUP_JOURNAL_SIZE] = { .type = NLA_U64, },
 	[PAXOS_A_GROUP_ENCRYPT] = NLA_POLICY_MAX(NLA_U32, 1),
+	[PAXOS_A_GROUP_SCRUB] = { .type = NLA_U32, },
 };
 
 /* PAXOS_CMD_GROUP_DEL - do */
@@ -338,8 +340,14 @@ static const struct nla_policy paxos_leader_abstain_nl_policy[PAXOS_A_LEADER_DUR
 	[PAXOS_A_LEADER_DURATION] = { .type = NLA_U32, },
 };
 
+/* PAXOS_CMD_GROUP_SCRUB - do */
+static const struct nla_policy paxos_group_scrub_nl_policy[PAXOS_A_GROUP_NAME + 1] = {
+	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+};
+
 /* Ops table for paxos */
-const struct genl_ops paxos_nl_ops[36] = {
+const struct genl_ops paxos_nl_ops[37] = {
 	{
 		.cmd		= PAXOS_CMD_GROUP_GET,
 		.doit		= paxos_nl_group_get_doit,
@@ -351,14 +359,14 @@ const struct genl_ops paxos_nl_ops[36] = {
 		.cmd		= PAXOS_CMD_GROUP_NEW,
 		.doit		= paxos_nl_group_new_doit,
 		.policy		= paxos_group_new_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_ENCRYPT,
+		.maxattr	= PAXOS_A_GROUP_SCRUB,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
 		.cmd		= PAXOS_CMD_GROUP_SET,
 		.doit		= paxos_nl_group_set_doit,
 		.policy		= paxos_group_set_nl_policy,
-		.maxattr	= PAXOS_A_GROUP_ENCRYPT,
+		.maxattr	= PAXOS_A_GROUP_SCRUB,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
@@ -592,6 +600,13 @@ const struct genl_ops paxos_nl_ops[36] = {
 		.doit		= paxos_nl_leader_abstain_doit,
 		.policy		= paxos_leader_abstain_nl_policy,
 		.maxattr	= PAXOS_A_LEADER_DURATION,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_GROUP_SCRUB,
+		.doit		= paxos_nl_group_scrub_doit,
+		.policy		= paxos_group_scrub_nl_policy,
+		.maxattr	= PAXOS_A_GROUP_NAME,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 };

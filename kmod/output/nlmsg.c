@@ -239,6 +239,15 @@ static int put_trimming(struct sk_buff *skb, const struct paxos_group *group)
 	return 0;
 }
 
+static int put_scrub(struct sk_buff *skb, const struct paxos_scrub *scrub)
+{
+	if (nla_put_u32(skb, PAXOS_A_GROUP_SCRUB, scrub->interval) ||
+	    (scrub->request &&
+	     paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_SCRUB_REQUEST, scrub->request)))
+		return -EMSGSIZE;
+	return 0;
+}
+
 static int put_queue_dropped(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const u64 at = group->dead ? 0 : atomic64_read(&group->home->queue_dropped_at);
@@ -375,6 +384,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 			put_state(skb, group) ? :
 			put_journal(skb, group) ? :
 			put_trimming(skb, group) ? :
+			put_scrub(skb, &group->scrub) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_SIZE, group->log_size) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_USED, log_used(group)) ? :
 			(admin ? put_secrets(skb, group) : 0);

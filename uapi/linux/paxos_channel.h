@@ -248,6 +248,20 @@ struct paxos_channel_journal {
 };
 
 /**
+ * struct paxos_channel_scrub - tell when the node's stored data is to be verified
+ * @call: see &struct paxos_channel_call; the kernel sets all later fields
+ * @interval: as PAXOS_A_GROUP_SCRUB
+ * @request: as PAXOS_A_GROUP_SCRUB_REQUEST, 0 = none
+ *
+ * Release 0.7 fails with ENOTTY.
+ */
+struct paxos_channel_scrub {
+	struct paxos_channel_call call;
+	__u64 interval;
+	__u64 request;
+};
+
+/**
  * struct paxos_channel_entry - a decided entry
  * @size: size of this structure in bytes; a later release may append fields
  * @kind: enum paxos_kind
@@ -432,5 +446,6 @@ struct paxos_channel_holder {
 #define PAXOS_CHANNEL_ROSTER	_IO(0xbe, 10)
 #define PAXOS_CHANNEL_JOURNAL	_IO(0xbe, 11)
 #define PAXOS_CHANNEL_TURN	_IO(0xbe, 12)
+#define PAXOS_CHANNEL_SCRUB	_IO(0xbe, 13)
 
 #endif /* _UAPI_LINUX_PAXOS_CHANNEL_H */

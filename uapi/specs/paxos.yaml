@@ -65,6 +65,21 @@ definitions:
     value: 15
     doc: Highest number of voters of a group.
   -
+    type: const
+    name: scrub-min
+    value: 1000
+    doc: Shortest interval between two scrubs in ms.
+  -
+    type: const
+    name: scrub-default
+    value: 3600000
+    doc: Default interval between two scrubs in ms.
+  -
+    type: const
+    name: scrub-max
+    value: 2678400000
+    doc: Longest interval between two scrubs in ms, which is 31 days.
+  -
     type: enum
     name: store
     doc: Storage for promises and votes.
@@ -730,6 +745,18 @@ attribute-sets:
         doc: >-
           Time in ms since the counter queue-drops of the network namespace last rose;
           absent if that counter is 0.
+      -
+        name: scrub
+        type: u32
+        doc: >-
+          Interval in ms at which the stored data of this node is to be verified, from
+          scrub-min to scrub-max; 0 = only on request. Modules before 0.8 lack it.
+      -
+        name: scrub-request
+        type: u64
+        doc: >-
+          Number of the last group-scrub, absent if there was none since the group was
+          added. The first number is random, and each request raises it by one.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1496,6 +1523,8 @@ operations:
             - encrypt-differs
             - encrypt-unable
             - queue-dropped
+            - scrub
+            - scrub-request
       dump:
         reply: *group-reply
     -
@@ -1539,11 +1568,12 @@ operations:
             - public-ipv6
             - public-port
             - encrypt
+            - scrub
     -
       name: group-set
       doc: >-
         Change the log size, the trim policy, the timing, the key, the dscp, the fwmark,
-        encrypt or the local address of a running group. After you change the address, send the
+        encrypt, scrub or the local address of a running group. After changing the address, send the
         request member-role with this node's id and its present role. That request writes
         the new address to the log, where the members find it. The node sends from the
         old address until the members know the new one. If group-set has the flag force,
@@ -1577,6 +1607,7 @@ operations:
             - public-port
             - journal-size
             - encrypt
+            - scrub
     -
       name: group-del
       doc: >-
@@ -2304,6 +2335,21 @@ operations:
             - group-id
             - group-name
             - duration
+    -
+      name: group-scrub
+      doc: >-
+        Ask for a scrub of this node now. The request only raises scrub-request, which the
+        programs that scrub watch.
+      attribute-set: group
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes: *group-key
+        reply:
+          attributes:
+            - id
+            - name
+            - scrub-request
 
 mcast-groups:
   list:

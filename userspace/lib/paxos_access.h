@@ -42,7 +42,9 @@ enum paxos_access_op {
 	PAXOS_ACCESS_RUNNING,
 	PAXOS_ACCESS_SAVE_FROZEN,
 	PAXOS_ACCESS_PROGRESS,
-	PAXOS_ACCESS_REPORT
+	PAXOS_ACCESS_REPORT,
+	/* Release 0.7 lacks the rest. */
+	PAXOS_ACCESS_SCRUB
 };
 
 /* In the instance of PAXOS_ACCESS_FAILED and _PASSED: the application saves no state. */
@@ -56,6 +58,9 @@ enum paxos_access_op {
 /* Bits of the reply to PAXOS_ACCESS_WAIT. */
 #define PAXOS_ACCESS_WANTED	1u	/* a member waits for a newer snapshot */
 #define PAXOS_ACCESS_MISSING	2u	/* the node has no snapshot and no durable position */
+
+/* In the reply to PAXOS_ACCESS_REPORT: PAXOS_ACCESS_SCRUB may follow on the connection. */
+#define PAXOS_ACCESS_TAKES_SCRUB	1u
 
 /* A hash of the identity or the incarnation. It tells logs apart, and does not reveal its input. */
 #define PAXOS_ACCESS_ALIAS	16
@@ -86,6 +91,20 @@ struct paxos_access_vitals {
 	uint64_t size;
 	uint32_t device;
 	uint32_t silence;
+};
+
+/**
+ * struct paxos_access_scrub - begins the label in PAXOS_ACCESS_SCRUB, see &struct paxosnl_scrub
+ * @result: enum paxosnl_scrub_result of the last scrub that has ended
+ * @served: the number of the last request when that scrub began
+ * @done: bytes that the running scrub has verified
+ * @total: bytes that it has to verify, 0 = none runs
+ */
+struct paxos_access_scrub {
+	uint64_t result;
+	uint64_t served;
+	uint64_t done;
+	uint64_t total;
 };
 
 /**

@@ -713,6 +713,59 @@ enum paxosnl_status paxosnl_log_alive(struct paxosnl_log *log);
 enum paxosnl_status paxosnl_log_set_size(struct paxosnl_log *log, uint64_t bytes, int fd);
 
 /**
+ * enum paxosnl_scrub_result - what a scrub of the application's state has found
+ * @PAXOSNL_SCRUB_NONE: no scrub has ended yet
+ * @PAXOSNL_SCRUB_INTACT: no fault
+ * @PAXOSNL_SCRUB_DAMAGED: the stored state is damaged
+ * @PAXOSNL_SCRUB_DIFFERS: the replicas differ
+ * @PAXOSNL_SCRUB_SKIPPED: the state could not be checked
+ */
+enum paxosnl_scrub_result {
+	PAXOSNL_SCRUB_NONE,
+	PAXOSNL_SCRUB_INTACT,
+	PAXOSNL_SCRUB_DAMAGED,
+	PAXOSNL_SCRUB_DIFFERS,
+	PAXOSNL_SCRUB_SKIPPED,
+};
+
+/**
+ * struct paxosnl_scrub - the argument of paxosnl_log_scrub()
+ * @size: the caller sets this to sizeof(struct paxosnl_scrub)
+ * @result: enum paxosnl_scrub_result of the last scrub that has ended
+ * @served: the value of @request when that scrub began
+ * @done: bytes that the running scrub has verified
+ * @total: bytes that it has to verify, 0 = none runs
+ * @interval: set to the group's setting "scrub" in ms, 0 = off
+ * @request: set to a number that changes when an operator asks for a scrub, 0 = none has asked
+ */
+struct paxosnl_scrub {
+	uint32_t size;
+	uint32_t result;
+	uint64_t served;
+	uint64_t done;
+	uint64_t total;
+	uint64_t interval;
+	uint64_t request;
+};
+
+/**
+ * paxosnl_log_scrub - tell how the application's scrub goes, and learn when the next one is due
+ * @log: the handle of an application with "save"
+ * @scrub: the progress, and the place for the plan
+ *
+ * An application that keeps its state on disk verifies it once in each @scrub->interval, and
+ * whenever @scrub->request differs from the value that it has served last. It calls this function
+ * about four times a second. From the first call on, "paxosctl group scrub" waits for its result.
+ * Explain a bad result with paxosnl_log_report() before you pass it here.
+ *
+ * A call costs little, and waits neither for the service nor for a disk. While the group is
+ * stopped, the plan stays as it was. With a module before 0.8, the interval is the default.
+ *
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_scrub(struct paxosnl_log *log, struct paxosnl_scrub *scrub);
+
+/**
  * paxosnl_log_sync - block until the application has the latest state
  * @log: the handle
  *

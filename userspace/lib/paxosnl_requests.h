@@ -1244,8 +1244,11 @@ int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group);
  */
 int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
 
+/* A value of &paxosnl_path.scrub: the node scrubs only on request. */
+#define PAXOSNL_PATH_NO_SCRUB	UINT32_MAX
+
 /**
- * struct paxosnl_path - how the packets of a group leave this host
+ * struct paxosnl_path - how the packets of a group leave this host, and further settings
  * @size: the caller sets this to sizeof(struct paxosnl_path)
  * @has_dev: @dev is valid
  * @has_dscp: @dscp is valid
@@ -1261,6 +1264,8 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
  *	must be able to encrypt, unless the call has "force"; the error is -EPROTONOSUPPORT. The
  *	members take the setting for stored, so store it before the call.
  * @spare: zero
+ * @scrub: ms between two scrubs, from PAXOS_SCRUB_MIN to PAXOS_SCRUB_MAX, or PAXOSNL_PATH_NO_SCRUB;
+ *	0 = not valid. Since version 0.8.
  *
  * A setting that is not valid gets its default in a new group, and stays as it is in a running one.
  */
@@ -1276,6 +1281,7 @@ struct paxosnl_path {
 	bool has_encrypt;
 	bool encrypt;
 	uint8_t spare[2];
+	uint32_t scrub;
 };
 
 /**

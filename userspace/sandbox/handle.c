@@ -208,8 +208,20 @@ static void handle_dump_part(struct sock *sk)
 	request_free(r);
 }
 
+static bool sets_only_scrub(const struct genlmsghdr *head)
+{
+	struct nlattr *attr;
+	int left;
+
+	nla_for_each_attr(attr, genlmsg_data(head), genlmsg_len(head), left)
+		if (nla_type(attr) != PAXOS_A_GROUP_NAME && nla_type(attr) != PAXOS_A_GROUP_ID &&
+		    nla_type(attr) != PAXOS_A_GROUP_SCRUB)
+			return false;
+	return head->cmd == PAXOS_CMD_GROUP_SET;
+}
+
 /* The nodes and their addresses are fixed. */
-static bool needs_module(u8 cmd)
+static bool needs_module(const struct genlmsghdr *head)
 {
 	static const u8 changes[] = {
 		PAXOS_CMD_GROUP_NEW, PAXOS_CMD_GROUP_SET, PAXOS_CMD_GROUP_DEL,
@@ -217,7 +229,7 @@ static bool needs_module(u8 cmd)
 		PAXOS_CMD_MEMBER_DEL, PAXOS_CMD_MEMBER_ROLE,
 	};
 
-	return memchr(changes, cmd, sizeof(changes));
+	return memchr(changes, head->cmd, sizeof(changes)) && !sets_only_scrub(head);
 }
 
 static int request_run(struct sock *sk, struct request *r, bool dumps)
@@ -227,7 +239,7 @@ static int request_run(struct sock *sk, struct request *r, bool dumps)
 
 	if (!ops || (dumps ? !ops->dumpit : !ops->doit))
 		return -EOPNOTSUPP;
-	if (needs_module(ops->cmd)) {
+	if (needs_module(r->info.genlhdr)) {
 		r->extack._msg = "the request needs the kernel module, and this is a sandbox";
 		return -EOPNOTSUPP;
 	}

@@ -61,6 +61,7 @@ static int node_start(struct net *net, struct netlink_ext_ack *extack)
 		.id = GROUP_ID, .name = config.name, .node = net->id, .local = node_address(net),
 		.role = PAXOS_ROLE_VOTER, .log_size = config.log_size, .key = key, .journal = true,
 		.trimming = { config.trim_policy, config.keep }, .encrypt = config.encrypt,
+		.scrub = &net->scrub,
 	};
 	int error = paxos_group_add(&net->home, &params, extack);
 	struct paxos_addr addr;
@@ -80,6 +81,7 @@ static void node_stop(struct net *net)
 {
 	struct paxos_group *group = net->group;
 
+	net->scrub = group->scrub.interval;
 	store_settle(net);
 	paxos_group_get(group);
 	paxos_group_del(group, NULL);
@@ -128,6 +130,7 @@ static int node_open(struct net *net)
 	char id[] = { '0' + net->id, '\0' };
 	struct source *s = &net->listener;
 
+	net->scrub = PAXOS_SCRUB_DEFAULT;
 	net->home.net = net;
 	net->home.stats = paxos_stats_alloc();
 	sandbox_path(address.sun_path, id, "");

@@ -27,6 +27,7 @@ struct source {
  * @group: its group, NULL while it is stopped
  * @cut: it neither sends nor receives
  * @lags: it receives only HELLO and HEARTBEAT, so it keeps its leader and learns nothing
+ * @scrub: the group's interval of scrubs, which outlasts a stop
  * @dir: its directory
  * @listener: its socket
  * @handles: the connections to that socket
@@ -44,6 +45,7 @@ struct net {
 	struct paxos_group *group;
 	bool cut;
 	bool lags;
+	u32 scrub;
 	int dir;
 	struct source listener;
 	struct list_head handles;

@@ -85,7 +85,7 @@ class Reader(paxos.Application):
 
 def test_declarations_match_the_header():
     lines = []
-    for struct in _c.Receipt, _c.Entry, _c.Claim, _c.Application, _c.Service, _c.Info:
+    for struct in _c.Receipt, _c.Entry, _c.Claim, _c.Application, _c.Service, _c.Info, _c.Scrub:
         name = 'struct paxosnl_' + struct.__name__.lower()
         lines.append(f'sizeof({name}) == {ctypes.sizeof(struct)}')
         for member, _ in struct._fields_:

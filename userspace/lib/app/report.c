@@ -11,6 +11,7 @@
 #include "handle.h"
 #include "netlink/access.h"
 #include "netlink/nl.h"
+#include "netlink/watch.h"
 #include "snapshot/condition.h"
 
 #define REPORT_LOOK	500000		/* microseconds between two looks at the slot */
@@ -24,6 +25,8 @@ struct report {
 	bool watched;		/* the program calls paxosnl_log_alive() */
 	bool served;		/* the slot is a connection to the service */
 	bool is_new;		/* no reply of the service has come, and none was awaited */
+	bool takes_scrub;	/* the service on this connection knows PAXOS_ACCESS_SCRUB */
+	struct paxos_channel_scrub plan;	/* the last that the module has told */
 	struct failure refusal;	/* why the report was not taken; the status 0 = no such reason */
 
 	LIST_ENTRY(report) link;
@@ -84,6 +87,7 @@ static void report_take_reply(struct report *r, const struct paxos_access_reply 
 	const int error = (int)reply->error;
 
 	r->is_new = false;
+	r->takes_scrub = !error && reply->number & PAXOS_ACCESS_TAKES_SCRUB;
 	if (!error || error == ENOENT || error == EOPNOTSUPP)
 		r->refusal.status = PAXOSNL_OK;
 	else
@@ -101,6 +105,24 @@ static void report_await_verdict(struct report *r)
 	r->is_new = false;
 	if (!access_receive(r->slot.fd, &reply, sizeof(reply), NULL, VERDICT_WAIT))
 		report_take_reply(r, &reply);
+}
+
+static bool report_is_shown(const struct report *r)
+{
+	return !memcmp(&r->condition, &r->slot.shown, offsetof(struct condition, scrub));
+}
+
+/* If the connection takes nothing now, the next step tries again. */
+static void report_send_scrub(struct report *r)
+{
+	struct paxos_access_request request = { PAXOS_ACCESS_VERSION, PAXOS_ACCESS_SCRUB };
+	const struct condition_scrub *scrub = &r->condition.scrub;
+
+	if (!r->takes_scrub || !memcmp(scrub, &r->slot.shown.scrub, sizeof(*scrub)))
+		return;
+	memcpy(request.label, &scrub->progress, sizeof(scrub->progress));
+	if (!access_send(r->slot.fd, &request, sizeof(request), -1, 0))
+		r->slot.shown.scrub = *scrub;
 }
 
 /* It waits for no reply, because the service may hang. Returns the time until the next call. */
@@ -126,13 +148,16 @@ static uint64_t report_send(struct paxosnl_log *log)
 			break;
 		report_take_reply(log->report, &reply);
 	}
-	if (rc != -ETIMEDOUT || (memcmp(c, &slot->shown, sizeof(*c)) &&
+	if (rc != -ETIMEDOUT || (!report_is_shown(log->report) &&
 				 access_send(slot->fd, &request, sizeof(request), -1, 0))) {
 		condition_release(slot);
 		slot->fd = reply.error == EOPNOTSUPP ? -1 :
 			   access_dial_best(log->nl->access, &request);
+		log->report->takes_scrub = false;
+		slot->shown.scrub.telling = SCRUB_UNTOLD;
 	}
-	slot->shown = *c;
+	memcpy(&slot->shown, c, offsetof(struct condition, scrub));
+	report_send_scrub(log->report);
 	return reply.error == EOPNOTSUPP ? REFUSED_PAUSE : REPORT_LOOK;
 }
 
@@ -188,6 +213,7 @@ static bool report_open(struct paxosnl_log *log)
 	r->slot.fd = -1;
 	r->served = nl_mode(log->nl)->served;
 	r->is_new = true;
+	r->plan.interval = PAXOS_SCRUB_DEFAULT;
 	pthread_once(&once, reports_watch_forks);
 	reports_lock();
 	LIST_INSERT_HEAD(&reports, r, link);
@@ -224,6 +250,7 @@ enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_hea
 				"invalid report: expected a text of 1 to 255 bytes, and a remedy of at most 255");
 	if (log->report) {
 		c.vitals = log->report->condition.vitals;
+		c.scrub = log->report->condition.scrub;
 		if (!memcmp(&c, &log->report->condition, sizeof(c)))
 			return log_return(log, &log->report->refusal);
 	}
@@ -294,6 +321,35 @@ enum paxosnl_status paxosnl_log_set_size(struct paxosnl_log *log, uint64_t bytes
 	log->report->condition.vitals.size = bytes;
 	log->report->condition.vitals.device = (uint32_t)file.st_dev;
 	log->reader->size = bytes;
+	log_arm(log);
+	return PAXOSNL_OK;
+}
+
+/* A group that has started again has no request, and that is no reason for a scrub. */
+static void report_read_plan(struct paxosnl_log *log)
+{
+	struct paxos_channel_scrub *known = &log->report->plan, plan;
+
+	if (watch_scrub(log->nl, &plan))
+		return;
+	known->interval = plan.interval;
+	known->request = plan.request ? : known->request;
+}
+
+enum paxosnl_status paxosnl_log_scrub(struct paxosnl_log *log, struct paxosnl_scrub *scrub)
+{
+	if (scrub->size < sizeof(*scrub))
+		return log_fail(log, EINVAL, "invalid size: expected sizeof(struct paxosnl_scrub)");
+	if (scrub->result > PAXOSNL_SCRUB_SKIPPED)
+		return log_fail(log, EINVAL, "invalid result: expected enum paxosnl_scrub_result");
+	if (report_open_vitals(log))
+		return PAXOSNL_FAILED;
+	log->report->condition.scrub = (struct condition_scrub){
+		SCRUB_TOLD, { scrub->result, scrub->served, scrub->done, scrub->total },
+	};
+	report_read_plan(log);
+	scrub->interval = log->report->plan.interval;
+	scrub->request = log->report->plan.request;
 	log_arm(log);
 	return PAXOSNL_OK;
 }

@@ -2,6 +2,7 @@
 /* Requests that add, delete, change, initialise, trim or get a group. */
 #include <errno.h>
 #include <inttypes.h>
+#include <linux/genetlink.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -14,6 +15,7 @@
 #define PATH_SIZE_PUBLIC \
 	(offsetof(struct paxosnl_path, public_address) + sizeof(struct paxosnl_address))
 #define PATH_SIZE_ENCRYPT	offsetof(struct paxosnl_path, spare)
+#define PATH_SIZE_SCRUB	(offsetof(struct paxosnl_path, scrub) + sizeof(uint32_t))
 
 struct group_dump {
 	paxosnl_group_cb cb;
@@ -33,6 +35,9 @@ static void path_decode(const struct nlattr **tb, struct paxosnl_path *path)
 		   tb[PAXOS_A_GROUP_PUBLIC_IPV6], tb[PAXOS_A_GROUP_PUBLIC_PORT]);
 	path->encrypt = nl_u32(tb[PAXOS_A_GROUP_ENCRYPT]);
 	path->has_encrypt = path->encrypt;
+	path->scrub = PAXOS_SCRUB_DEFAULT;
+	if (tb[PAXOS_A_GROUP_SCRUB])
+		path->scrub = nl_u32(tb[PAXOS_A_GROUP_SCRUB]) ? : PAXOSNL_PATH_NO_SCRUB;
 }
 
 /* A module before 0.4 sends only a text. The first words that fit count. */
@@ -132,7 +137,14 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	nl->encrypt_missing = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_MISSING]);
 	nl->encrypt_differs = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_DIFFERS]);
 	nl->encrypt_unable = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_UNABLE]);
+	nl->scrub_request = nl_u64(tb[PAXOS_A_GROUP_SCRUB_REQUEST]);
 	nl->cause = nl_u32(tb[PAXOS_A_GROUP_CAUSE]) ? : cause_of_text(group);
+}
+
+/* Get the interval as the module has it: in ms, 0 = off. */
+uint32_t path_scrub_interval(const struct paxosnl_path *path)
+{
+	return path->scrub == PAXOSNL_PATH_NO_SCRUB ? 0 : path->scrub;
 }
 
 int paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path)
@@ -224,10 +236,32 @@ static void group_put_trimming(struct nlmsghdr *nlh, const struct paxosnl_group 
 		mnl_attr_put_u64(nlh, PAXOS_A_GROUP_KEEP, group->keep);
 }
 
+static bool path_has_unknown_setting(const struct paxosnl_path *path)
+{
+	const char *bytes = (const char *)path;
+	size_t i;
+
+	for (i = offsetof(struct paxosnl_path, spare); i < path->size; i++)
+		if (bytes[i] && (i < offsetof(struct paxosnl_path, scrub) || i >= sizeof(*path)))
+			return true;
+	return false;
+}
+
+/* A new group gets the default without the attribute, which a module before 0.8 would refuse. */
+static bool group_put_scrub(struct nlmsghdr *nlh, const struct paxosnl_path *path)
+{
+	const struct genlmsghdr *head = mnl_nlmsg_get_payload(nlh);
+
+	if (path->size < PATH_SIZE_SCRUB || !path->scrub ||
+	    (head->cmd == PAXOS_CMD_GROUP_NEW && path->scrub == PAXOS_SCRUB_DEFAULT))
+		return false;
+	mnl_attr_put_u32(nlh, PAXOS_A_GROUP_SCRUB, path_scrub_interval(path));
+	return true;
+}
+
 static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct paxosnl_path *path)
 {
-	bool has_public, has_encrypt;
-	size_t i;
+	bool has_public, has_encrypt, has_scrub;
 	int rc;
 
 	if (!path)
@@ -236,11 +270,9 @@ static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct pax
 		return nl_errorf(nl, -EINVAL,
 				 "invalid size %u: expected sizeof(struct paxosnl_path)",
 				 path->size);
-	for (i = offsetof(struct paxosnl_path, spare); i < path->size; i++)
-		if (((const char *)path)[i])
-			return nl_errorf(nl, -E2BIG,
-					 "the path has a setting that libpaxosnl %s lacks",
-					 paxosnl_version());
+	if (path_has_unknown_setting(path))
+		return nl_errorf(nl, -E2BIG, "the path has a setting that libpaxosnl %s lacks",
+				 paxosnl_version());
 	if (path->has_dev && !memchr(path->dev, 0, sizeof(path->dev)))
 		return nl_errorf(nl, -EINVAL, "invalid dev: expected at most %d bytes",
 				 PAXOS_DEV_MAX);
@@ -257,10 +289,12 @@ static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct pax
 	has_encrypt = path->size >= PATH_SIZE_ENCRYPT && path->has_encrypt;
 	if (has_encrypt)
 		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_ENCRYPT, path->encrypt);
+	has_scrub = group_put_scrub(nlh, path);
 	rc = nl_talk(nl, nlh, NULL, NULL);
 	/* This is the text of the kernel's netlink parser. */
 	if (rc == -EINVAL && !strcmp(nl->error, "Unknown attribute type"))
-		snprintf(nl->error, sizeof(nl->error), "%s", has_encrypt ?
+		snprintf(nl->error, sizeof(nl->error), "%s", has_scrub ?
+			 "the loaded module lacks scrub: it needs version 0.8" : has_encrypt ?
 			 "the loaded module lacks encrypt: it needs version 0.4" : has_public ?
 			 "the loaded module lacks the public address: it needs version 0.3" :
 			 "the loaded module lacks dev, dscp and fwmark: they need version 0.2");
@@ -408,6 +442,28 @@ int paxosnl_group_trim(struct paxosnl *nl, const char *name, uint64_t to,
 	if (force)
 		mnl_attr_put(nlh, PAXOS_A_GROUP_FORCE, 0, NULL);
 	return nl_talk(nl, nlh, NULL, NULL);
+}
+
+static int group_scrub_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *request)
+{
+	const struct nlattr *tb[PAXOS_A_GROUP_MAX + 1];
+
+	(void)nl;
+	nl_parse(nlh, tb, PAXOS_A_GROUP_MAX);
+	*(uint64_t *)request = nl_u64(tb[PAXOS_A_GROUP_SCRUB_REQUEST]);
+	return 0;
+}
+
+/* Ask for a scrub now, and get the number of the request. */
+int group_request_scrub(struct paxosnl *nl, const char *name, uint64_t *request)
+{
+	const int rc = nl_talk(nl, group_request(nl, PAXOS_CMD_GROUP_SCRUB, name), group_scrub_cb,
+			       request);
+
+	if (rc == -EOPNOTSUPP)
+		snprintf(nl->error, sizeof(nl->error),
+			 "the loaded module lacks scrub: it needs version 0.8");
+	return rc;
 }
 
 /*

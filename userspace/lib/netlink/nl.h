@@ -114,6 +114,7 @@ struct paxosnl {
 	uint64_t encrypt_missing;	/* its attributes of these names */
 	uint64_t encrypt_differs;
 	uint64_t encrypt_unable;
+	uint64_t scrub_request;
 	uint32_t cause;			/* its "why" as an enum paxos_cause, 0 = none */
 	char member_version[32];	/* of the member that was decoded last */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
@@ -172,6 +173,8 @@ int nl_error(struct paxosnl *nl, int error, const char *text);
 int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
+uint32_t path_scrub_interval(const struct paxosnl_path *path);
+int group_request_scrub(struct paxosnl *nl, const char *name, uint64_t *request);
 int group_recover_at(struct paxosnl *nl, const char *name, uint64_t jump, uint64_t instance[2]);
 void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size);
 

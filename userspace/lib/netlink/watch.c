@@ -238,6 +238,15 @@ int watch_journal(struct paxosnl *nl, const char *name, struct paxos_channel_jou
 			 "the loaded module does not tell programs what its journal has: load 0.4 or later");
 }
 
+/* This opens no channel, so it does not wait for the service. */
+int watch_scrub(struct paxosnl *nl, struct paxos_channel_scrub *scrub)
+{
+	*scrub = (struct paxos_channel_scrub){ .call.size = sizeof(*scrub) };
+	if (!nl->watch)
+		return -ENODEV;
+	return paxosnl_channel_call(nl->watch->channel, PAXOS_CHANNEL_SCRUB, &scrub->call);
+}
+
 /* Like paxosnl_barrier(). The watch must have no other barriers. */
 int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t *instance)
 {

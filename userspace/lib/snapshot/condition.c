@@ -8,6 +8,8 @@
  * The vitals follow the slots, and count if the last byte of their slot is 1. Release 0.4 ignores
  * that byte and writes 0 there, so its applications do not inherit the vitals of a predecessor.
  *
+ * The progress of scrubs follows the vitals, and counts while a further byte of its slot is locked.
+ *
  * A child of fork() that goes on with its parent's handle takes a new slot. It cannot end the
  * parent's locks, so it writes 2 into the last byte of the old slot, which then does not count.
  */
@@ -24,14 +26,20 @@
 #define CONDITIONS	"conditions"
 #define SLOT		((off64_t)sizeof(struct condition_text))
 #define VITALS_AT(i)	(CONDITIONS_MAX * SLOT + (i) * (off64_t)sizeof(struct vitals))
+#define SCRUB_AT(i)	(VITALS_AT(CONDITIONS_MAX) + (i) * (off64_t)sizeof(struct paxos_access_scrub))
 
 /* The last byte of a slot. */
 enum slot_mark { SLOT_PLAIN, SLOT_HAS_VITALS, SLOT_ABANDONED };
 
 /* Bytes of a slot. Each has a gap before it, because the kernel joins neighbouring locks. */
-enum stale_byte { STALE_TEXT = CONDITION_LEVELS + 2, STALE_VITALS = CONDITION_LEVELS + 4 };
+enum slot_flag {
+	STALE_TEXT = CONDITION_LEVELS + 2,
+	STALE_VITALS = CONDITION_LEVELS + 4,
+	HAS_SCRUB = CONDITION_LEVELS + 6,
+	STALE_SCRUB = CONDITION_LEVELS + 8,
+};
 
-static bool slot_is_stale(int fd, unsigned int index, enum stale_byte byte)
+static bool slot_has_flag(int fd, unsigned int index, enum slot_flag byte)
 {
 	struct flock64 lock = { .l_type = F_WRLCK, .l_start = index * SLOT + byte, .l_len = 1 };
 
@@ -103,9 +111,9 @@ static bool vitals_are_told(const struct vitals *v)
 	return v->alive_at || v->size;
 }
 
-static void slot_set_stale(const struct condition_slot *slot, enum stale_byte byte, bool is_stale)
+static void slot_set_flag(const struct condition_slot *slot, enum slot_flag byte, bool is_set)
 {
-	lock_bytes(slot->fd, is_stale ? F_WRLCK : F_UNLCK, slot->index * SLOT + byte, 1);
+	lock_bytes(slot->fd, is_set ? F_WRLCK : F_UNLCK, slot->index * SLOT + byte, 1);
 }
 
 static void slot_write(struct condition_slot *slot, const struct condition *c)
@@ -123,8 +131,21 @@ static void slot_write(struct condition_slot *slot, const struct condition *c)
 	slot->shown = *c;
 	slot->has_text = is_written || keeps_text;
 	slot->is_whole = is_written && !rc;
-	slot_set_stale(slot, STALE_TEXT, !slot->has_text);
-	slot_set_stale(slot, STALE_VITALS, !slot->is_whole);
+	slot_set_flag(slot, STALE_TEXT, !slot->has_text);
+	slot_set_flag(slot, STALE_VITALS, !slot->is_whole);
+}
+
+static void slot_write_scrub(struct condition_slot *slot, const struct condition_scrub *scrub)
+{
+	int rc;
+
+	if (scrub->telling == SCRUB_UNTOLD)
+		return;
+	rc = snapshot_write_at(slot->fd, &scrub->progress, sizeof(scrub->progress),
+			       (uint64_t)SCRUB_AT(slot->index));
+	slot->is_whole &= !rc;
+	slot_set_flag(slot, STALE_SCRUB, rc);
+	slot_set_flag(slot, HAS_SCRUB, true);
 }
 
 /* The new level is locked before the old one is unlocked, so a reader always finds one. */
@@ -143,6 +164,8 @@ static int slot_fill(struct store *st, struct condition_slot *slot, const struct
 	for (level = 0; level < CONDITION_LEVELS; level++)
 		if (level != c->level)
 			lock_bytes(slot->fd, F_UNLCK, start + 1 + level, 1);
+	/* This comes last, so whoever finds a result also finds the report that explains it. */
+	slot_write_scrub(slot, &c->scrub);
 	return 0;
 }
 
@@ -169,6 +192,19 @@ int store_show_condition(struct store *st, struct condition_slot *slot, const st
 	return slot_claim(st, slot) ? : slot_fill(st, slot, c);
 }
 
+static struct condition_scrub slot_read_scrub(int fd, unsigned int index)
+{
+	struct condition_scrub scrub = { SCRUB_TOLD };
+
+	if (!slot_has_flag(fd, index, HAS_SCRUB))
+		return (struct condition_scrub){ SCRUB_UNTOLD };
+	if (slot_has_flag(fd, index, STALE_SCRUB) ||
+	    pread64(fd, &scrub.progress, sizeof(scrub.progress), SCRUB_AT(index)) !=
+	    sizeof(scrub.progress))
+		return (struct condition_scrub){ SCRUB_UNWRITTEN };
+	return scrub;
+}
+
 /* Returns false if no application has the slot. */
 static bool slot_read(int fd, unsigned int index, struct condition *c)
 {
@@ -181,7 +217,7 @@ static bool slot_read(int fd, unsigned int index, struct condition *c)
 		return false;
 	/* The kernel joins locks of neighbouring bytes, so the level is at the end. */
 	*c = (struct condition){ (uint32_t)(lock.l_start + lock.l_len - 2 - index * SLOT) };
-	is_stale = slot_is_stale(fd, index, STALE_TEXT);
+	is_stale = slot_has_flag(fd, index, STALE_TEXT);
 	if (pread64(fd, &c->says, sizeof(c->says), index * SLOT) != sizeof(c->says))
 		memset(&c->says, 0, sizeof(c->says));
 	if (c->says.remedy[PAXOSNL_REPORT_MAX] == SLOT_ABANDONED)
@@ -210,15 +246,19 @@ int store_find_conditions(const struct store *st, struct condition all[CONDITION
 
 	if (fd < 0)
 		return -errno;
-	for (index = 0; index < CONDITIONS_MAX; index++)
-		count += slot_read(fd, index, &all[count]);
+	for (index = 0; index < CONDITIONS_MAX; index++) {
+		const struct condition_scrub scrub = slot_read_scrub(fd, index);
+
+		if (slot_read(fd, index, &all[count]))
+			all[count++].scrub = scrub;
+	}
 	close(fd);
 	return count;
 }
 
 static bool slot_read_vitals(int fd, unsigned int index, struct vitals *v)
 {
-	return !slot_is_stale(fd, index, STALE_VITALS) &&
+	return !slot_has_flag(fd, index, STALE_VITALS) &&
 	       slot_read_mark(fd, index) == SLOT_HAS_VITALS &&
 	       pread64(fd, v, sizeof(*v), VITALS_AT(index)) == sizeof(*v);
 }

@@ -3,6 +3,7 @@
 #ifndef PAXOSNL_CONDITION_H
 #define PAXOSNL_CONDITION_H
 
+#include "paxos_access.h"
 #include "snapshot.h"
 
 #define CONDITIONS_MAX		16
@@ -21,10 +22,22 @@ struct vitals {
 	uint64_t device;	/* the low 32 bits of st_dev of its files */
 };
 
+enum scrub_telling {
+	SCRUB_UNTOLD,		/* the application does not scrub */
+	SCRUB_TOLD,
+	SCRUB_UNWRITTEN,	/* it scrubs, but the disk has not taken its progress */
+};
+
+struct condition_scrub {
+	uint64_t telling;	/* enum scrub_telling */
+	struct paxos_access_scrub progress;
+};
+
 struct condition {
 	uint64_t level;		/* enum paxosnl_health */
 	struct condition_text says;
 	struct vitals vitals;
+	struct condition_scrub scrub;
 };
 
 /**
@@ -32,7 +45,7 @@ struct condition {
  * @fd: holds the locks, or is the connection to the service that does; -1 = none
  * @index: number of the slot
  * @shown: the last condition that was passed on
- * @is_whole: the last write of its text and vitals has succeeded
+ * @is_whole: the last write of its text, vitals and scrub has succeeded
  * @has_text: the file has its text, maybe from an earlier write
  * @is_inherited: the parent of this process had the slot at fork()
  */

@@ -309,6 +309,7 @@ static const struct command commands[] = {
 	  "                        [ window N ] [ window-bytes N ] [ fast ] [ quorum fast N ]\n"
 	  "                        [ quorum 1 N ] [ quorum 2 N ] [ dscp N ] [ fwmark N ]\n"
 	  "                        [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ] [ encrypt ]\n"
+	  "                        [ scrub { MS | off } ]\n"
 	  "       Write the file NAME.cluster, with a new key. HOST is a name or an address,\n"
 	  "       perhaps with :PORT. Copy the file to each host for \"cluster join\".\n"
 	  "       encrypt: the values on the network can be read only with the key." },

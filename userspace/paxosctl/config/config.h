@@ -7,7 +7,7 @@
 
 /* settings.c */
 
-#define SETTINGS	24	/* number of the keywords of "group add" */
+#define SETTINGS	25	/* number of the keywords of "group add" */
 
 enum settings_use {
 	SETTINGS_ADD,		/* "group add" */

@@ -90,7 +90,7 @@ bool group_has_changes(const struct paxosnl_group *group, const struct paxosnl_p
 {
 	return group->log_size || group->heartbeat || group->timeout_min || group->key ||
 	       group->local.family || group->trim_policy || path->has_dscp || path->has_fwmark ||
-	       path->has_encrypt;
+	       path->has_encrypt || path->scrub;
 }
 
 /* Sends the request of group_change() to the kernel. */

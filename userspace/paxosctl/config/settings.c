@@ -62,6 +62,8 @@ static const struct setting settings[] = {
 	{ "heartbeat", ARG_MS, AT(group.heartbeat), CHANGES, 1, TIMING_MAX, { 10 } },
 	{ "timeout", ARG_RANGE, AT(group.timeout_min), CHANGES, 1, TIMING_MAX, { 50, 100 } },
 	{ "trim", ARG_TRIM, AT(group), CHANGES, 0, UINT64_MAX },
+	{ "scrub", ARG_SCRUB, AT(path.scrub), CHANGES, PAXOS_SCRUB_MIN, PAXOS_SCRUB_MAX,
+	  { PAXOS_SCRUB_DEFAULT } },
 	{ "quorum 1", ARG_U32, AT(group.quorum_1), 0, 1, PAXOS_VOTERS_MAX },
 	{ "quorum 2", ARG_U32, AT(group.quorum_2), 0, 1, PAXOS_VOTERS_MAX },
 	{ "fast", ARG_FLAG, AT(group.fast) },
@@ -225,7 +227,8 @@ static void setting_print(FILE *file, const struct setting *s, const struct grou
 	const uint64_t number = setting_number(s, spec);
 	char address[ADDRESS_MAX];
 
-	if (!number)
+	/* Release 0.7 refuses a file that has "scrub". */
+	if (!number || (s->type == ARG_SCRUB && number == PAXOS_SCRUB_DEFAULT))
 		return;
 	fprintf(file, " %s", s->keyword);
 	if (s->type == ARG_ADDRESS)
@@ -244,6 +247,8 @@ static void setting_print(FILE *file, const struct setting *s, const struct grou
 		fprintf(file, " keep %" PRIu64, group->keep);
 	else if (s->type == ARG_TRIM)
 		fprintf(file, " %s", paxosnl_trim_policy_name(group->trim_policy));
+	else if (s->type == ARG_SCRUB && number == PAXOSNL_PATH_NO_SCRUB)
+		fputs(" off", file);
 	else if (s->offset == AT(path.fwmark))
 		fprintf(file, " %#" PRIx64, number);
 	else if (s->type != ARG_FLAG && s->type != ARG_CONST)

@@ -153,7 +153,7 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 		rc = fail("\"public\" works only with \"local\"");
 	settings = group_has_changes(group, path);
 	if (!rc && !settings && !fast)
-		rc = fail("nothing to change: expected log-size, trim, heartbeat, timeout, key, encrypt, dscp, fwmark, local or fast");
+		rc = fail("nothing to change: expected log-size, trim, scrub, heartbeat, timeout, key, encrypt, dscp, fwmark, local or fast");
 	if (!rc && group->force && !group->key && !group->local.family && !path->encrypt && !fast)
 		rc = fail("\"force\" works only with \"key\", \"local\" or \"fast\", and with \"encrypt on\"");
 	if (!rc)
@@ -285,6 +285,7 @@ static const struct command commands[] = {
 	  "                      [ quorum 1 N ] [ quorum 2 N ] [ fast ] [ quorum fast N ]\n"
 	  "                      [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
 	  "                      [ trim { auto | manual | keep N | after-snapshot } ]\n"
+	  "                      [ scrub { MS | off } ]\n"
 	  "                      [ public ADDR[:PORT] ] [ dev NAME ] [ dscp N ] [ fwmark N ]\n"
 	  "       Use the same \"id\" on all nodes. Give each node a different \"node\" number.\n"
 	  "       journal: a node keeps its votes on a disk. Make PATH with \"paxosctl journal create\".\n"
@@ -297,6 +298,7 @@ static const struct command commands[] = {
 	{ "set", group_set,
 	  "set NAME [ log-size N ] [ heartbeat MS ] [ timeout MIN MAX ]\n"
 	  "                      [ trim { auto | manual | keep N | after-snapshot } ]\n"
+	  "                      [ scrub { MS | off } ]\n"
 	  "                      [ key FILE [ force ] ] [ fast { on | off } ]\n"
 	  "                      [ encrypt { on [ force ] | off } ] [ dscp N ] [ fwmark N ]\n"
 	  "       group set NAME local ADDR[:PORT] [ public ADDR[:PORT] ]\n"

@@ -62,6 +62,19 @@ static void group_print_trimming(struct print *p, const struct paxosnl_group *gr
 	print_bool(p, "needs-snapshot", NEEDS_SNAPSHOT, group->needs_snapshot);
 }
 
+static void group_print_scrub(struct print *p, const struct paxosnl *nl)
+{
+	const uint32_t interval = path_scrub_interval(&nl->path);
+
+	print_break(p);
+	if (!interval && !p->json) {
+		print_text(p, "scrub off");
+		return;
+	}
+	print_number(p, "scrub", "scrub every", interval);
+	print_text(p, "ms");
+}
+
 static void group_print_journal(struct print *p, const struct paxosnl_group *group)
 {
 	if (group->store != PAXOS_STORE_JOURNAL)
@@ -175,6 +188,7 @@ void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl
 		   group_filling(group));
 	group_print_trimming(p, group);
 	group_print_journal(p, group);
+	group_print_scrub(p, nl);
 	if (more) {
 		print_break(p);
 		if (group->has_incarnation)

@@ -67,6 +67,7 @@ static int sync_settings(struct ctl *ctl, const struct group_spec *spec,
 	dev.has_dscp = false;
 	dev.has_fwmark = false;
 	dev.has_encrypt = false;
+	dev.scrub = 0;
 	if (group_has_changes(&change, &marks))
 		rc = group_change(ctl, &change, &marks);
 	if (!rc && (have->moving || moves))

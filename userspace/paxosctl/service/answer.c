@@ -418,10 +418,20 @@ static int peer_take_condition(struct peer *p, struct condition *c)
 	if (p->request.op != PAXOS_ACCESS_REPORT || p->request.instance >= CONDITION_LEVELS)
 		return nl_error(p->st.nl, -EINVAL, "invalid report");
 	memcpy(&v, p->request.identity, sizeof(v));
-	*c = (struct condition){ p->request.instance, .vitals = { 0, v.size, v.device } };
+	c->level = p->request.instance;
+	c->vitals = (struct vitals){ 0, v.size, v.device };
 	memcpy(&c->says, p->request.label, sizeof(c->says));
 	if (v.silence)
 		c->vitals.alive_at = now - MIN(now - 1, v.silence * 1000ull);
+	return 0;
+}
+
+static int peer_take_scrub(struct peer *p, struct condition_scrub *scrub)
+{
+	scrub->telling = SCRUB_TOLD;
+	memcpy(&scrub->progress, p->request.label, sizeof(scrub->progress));
+	if (scrub->progress.result > PAXOSNL_SCRUB_SKIPPED)
+		return nl_error(p->st.nl, -EINVAL, "invalid result of a scrub");
 	return 0;
 }
 
@@ -431,19 +441,20 @@ static int peer_show_condition(struct peer *p, struct condition_slot *slot,
 	return store_init(&p->st, p->st.nl, p->st.name) ? : store_show_condition(&p->st, slot, c);
 }
 
-/* Each further request on the connection replaces the report, and gets no reply. */
+/* Each further request on the connection replaces the report or the scrub, and gets no reply. */
 static int answer_report(struct peer *p)
 {
 	struct condition_slot slot = { .fd = -1 };
-	struct condition c;
+	struct condition c = { .level = 0 };
 	int rc = peer_take_condition(p, &c) ? : peer_show_condition(p, &slot, &c);
-	const bool accepted = !rc && peer_accept(p, 0);
+	const bool accepted = !rc && peer_accept(p, PAXOS_ACCESS_TAKES_SCRUB);
 
 	while (accepted && !rc) {
 		if (peer_poll(p, RUNNING_LOOK) > 0) {
 			if (peer_receive(p, &p->request, sizeof(p->request)))
 				break;
-			rc = peer_take_condition(p, &c);
+			rc = p->request.op == PAXOS_ACCESS_SCRUB ? peer_take_scrub(p, &c.scrub) :
+								   peer_take_condition(p, &c);
 		}
 		rc = rc ? : peer_show_condition(p, &slot, &c);
 	}

@@ -263,6 +263,18 @@ static int arg_ms(const struct arg *arg, const char *text, uint32_t *ms)
 	return EXIT_DONE;
 }
 
+static int arg_scrub(const struct arg *arg, const char *text)
+{
+	uint64_t number = PAXOSNL_PATH_NO_SCRUB;
+
+	if (strcmp(text, "off") &&
+	    (quantity_parse(text, unit_ms, arg->max, &number) || number < arg->min))
+		return fail("invalid %s \"%s\": expected a time from 1s to 31d, as in 1000 or 12h, or \"off\"",
+			    arg->name, text);
+	*(uint32_t *)arg->to = (uint32_t)number;
+	return EXIT_DONE;
+}
+
 /*
  * Makes the path absolute. Does not resolve symbolic links, because a link such as
  * /dev/disk/by-id/NAME is the stable name of a disk.
@@ -353,6 +365,8 @@ static int arg_take(const struct arg *arg, int argc, char **argv)
 		return arg_bytes(arg, text);
 	case ARG_MS:
 		return arg_ms(arg, text, arg->to);
+	case ARG_SCRUB:
+		return arg_scrub(arg, text);
 	case ARG_TEXT:
 	case ARG_CHARS:
 		if (strlen(text) < arg->min || strlen(text) > arg->max)

@@ -121,6 +121,7 @@ int ctl_check_sandbox(void)
 	static const char * const works[][2] = {
 		{ "log" }, { "lock" }, { "election" }, { "snapshot" },
 		{ "propose" }, { "bench" }, { "group", "health" }, { "leader", "show" },
+		{ "group", "show" }, { "group", "set" }, { "group", "scrub" },
 	};
 	size_t i;
 

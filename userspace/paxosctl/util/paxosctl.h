@@ -221,6 +221,7 @@ enum arg_type {
 	ARG_BYTES,	/* uint64_t *: a size, as in 4096 or 64M */
 	ARG_BYTES32,	/* uint32_t *: likewise */
 	ARG_MS,		/* uint32_t *: a time in ms, as in 500, 500ms or 5s */
+	ARG_SCRUB,	/* uint32_t *: likewise, or "off" for PAXOSNL_PATH_NO_SCRUB */
 	ARG_HEX64,	/* uint64_t *: hexadecimal digits, not 0 */
 	ARG_RANGE,	/* uint32_t [2]: two times in ms, the lower one first */
 	ARG_ADDRESS,	/* struct paxosnl_address * */

@@ -7,10 +7,10 @@ from ._aio import AsyncLock, AsyncLog
 from ._blocking import Lock, Log
 from ._errors import Error, Failed, LockLost, NoResult, NotKnown, Refused
 from ._types import (ALL_TOPICS, Application, Claim, Entry, File, Health, Info, Position,
-                     Receipt, StateMachine)
+                     Receipt, ScrubPlan, ScrubResult, StateMachine)
 
 __all__ = [
     'ALL_TOPICS', 'Application', 'AsyncLock', 'AsyncLog', 'Claim', 'Entry', 'Error', 'Failed',
     'File', 'Health', 'Info', 'Lock', 'LockLost', 'Log', 'NoResult', 'NotKnown', 'Position',
-    'Receipt', 'Refused', 'StateMachine',
+    'Receipt', 'Refused', 'ScrubPlan', 'ScrubResult', 'StateMachine',
 ]

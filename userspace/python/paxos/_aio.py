@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 from ._futures import Waiters, patience, settle
 from ._handle import Handle
 from ._lock import BaseLock
-from ._types import Application, Claim, Health, Info, Position, Receipt
+from ._types import Application, Claim, Health, Info, Position, Receipt, ScrubPlan, ScrubResult
 
 T = TypeVar('T')
 AnyLock = TypeVar('AnyLock', bound='AsyncLock')
@@ -83,6 +83,10 @@ class AsyncLog:
 
     async def set_size(self, size: int, fd: int | None = None) -> None:
         await wrap_future(self._handle.set_size(size, fd))
+
+    async def scrub(self, result: ScrubResult = ScrubResult.NONE, served: int = 0, done: int = 0,
+                    total: int = 0) -> ScrubPlan:
+        return await wrap_future(self._handle.scrub(result, served, done, total))
 
     async def save(self) -> int:
         return await wrap_future(self._handle.save())

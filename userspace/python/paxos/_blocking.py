@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 from ._futures import patience
 from ._handle import Handle
 from ._lock import BaseLock
-from ._types import Application, Claim, Health, Info, Position, Receipt
+from ._types import Application, Claim, Health, Info, Position, Receipt, ScrubPlan, ScrubResult
 
 T = TypeVar('T')
 AnyLock = TypeVar('AnyLock', bound='Lock')
@@ -106,6 +106,11 @@ class Log:
     def set_size(self, size: int, fd: int | None = None) -> None:
         """Tell how many bytes save() would write. fd is on the file system that has the state."""
         self._handle.set_size(size, fd).result()
+
+    def scrub(self, result: ScrubResult = ScrubResult.NONE, served: int = 0, done: int = 0,
+              total: int = 0) -> ScrubPlan:
+        """Tell how the scrub of a state on disk goes, and learn when the next one is due."""
+        return self._handle.scrub(result, served, done, total).result()
 
     def save(self) -> int:
         """Save a snapshot of the state machine, and return its instance."""

@@ -41,6 +41,11 @@ class Info(Structure):
                 ('voters', c_uint64), ('recovery', c_uint64)]
 
 
+class Scrub(Structure):
+    _fields_ = [('size', c_uint32), ('result', c_uint32), ('served', c_uint64), ('done', c_uint64),
+                ('total', c_uint64), ('interval', c_uint64), ('request', c_uint64)]
+
+
 DoneCb = CFUNCTYPE(None, POINTER(Receipt), c_void_p)
 EntryCb = CFUNCTYPE(c_int, POINTER(Entry), c_void_p)
 FileCb = CFUNCTYPE(c_int, c_int, c_void_p)
@@ -83,6 +88,7 @@ FUNCTIONS: dict[str, tuple[Any, ...]] = {
     'log_report': (c_int, c_void_p, c_int, c_char_p, c_char_p),
     'log_alive': (c_int, c_void_p),
     'log_set_size': (c_int, c_void_p, c_uint64, c_int),
+    'log_scrub': (c_int, c_void_p, POINTER(Scrub)),
     'log_stalled': (c_char_p, c_void_p),
     'log_info': (c_int, c_void_p, POINTER(Info)),
     'log_recovery': (c_int, c_void_p, POINTER(c_uint64)),

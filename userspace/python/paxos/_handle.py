@@ -26,7 +26,7 @@ from . import _c, _callbacks
 from ._errors import Error, Failed, NoResult, NotKnown, Refused
 from ._futures import Promise, capture, logger, running
 from ._types import (ALL_TOPICS, Application, Claim, Entry, Health, Info, Position, Receipt,
-                     StateMachine)
+                     ScrubPlan, ScrubResult, StateMachine)
 
 T = TypeVar('T')
 ERRORS = {_c.FAILED: Failed, _c.REFUSED: Refused, _c.NOT_KNOWN: NotKnown, _c.NO_RESULT: NoResult}
@@ -438,14 +438,28 @@ class Handle:
         return self._tell(self.lib.paxosnl_log_set_size, _c.unsigned('size', size, 63),
                           -1 if fd is None else _c.unsigned('descriptor', fd, 31))
 
+    def scrub(self, result: ScrubResult, served: int, done: int, total: int) -> Future[ScrubPlan]:
+        scrub = _c.Scrub(ctypes.sizeof(_c.Scrub), ScrubResult(result),
+                         _c.unsigned('served', served, 64),
+                         _c.unsigned('done', done, 64), _c.unsigned('total', total, 64))
+
+        def job(future: Future[ScrubPlan]) -> None:
+            self.check(self.lib.paxosnl_log_scrub(self.log, scrub))
+            future.set_result(ScrubPlan(scrub.interval / 1000, scrub.request))
+
+        return self._run_or_queue(job)
+
     def _tell(self, function: Any, *arguments: Any) -> Future[None]:
         def job(future: Future[None]) -> None:
             self.check(function(self.log, *arguments))
             future.set_result(None)
 
+        return self._run_or_queue(job)
+
+    def _run_or_queue(self, job: Callable[[Future[T]], None]) -> Future[T]:
         if not self.is_own_thread():
             return self.queue(job)
-        done: Future[None] = Future()
+        done: Future[T] = Future()
         job(done)
         return done
 

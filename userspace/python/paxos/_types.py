@@ -60,6 +60,23 @@ class Receipt(NamedTuple):
     sequence: int
 
 
+class ScrubResult(IntEnum):
+    """What the last scrub of the application's state has found."""
+
+    NONE = 0
+    INTACT = 1
+    DAMAGED = 2
+    DIFFERS = 3
+    SKIPPED = 4
+
+
+class ScrubPlan(NamedTuple):
+    """The seconds between two scrubs, 0 = off, and a number that changes at each request."""
+
+    interval: float
+    request: int
+
+
 class Claim(NamedTuple):
     """A place in the queue of a lock or an election. The token is 0 while the claim waits."""
 
