@@ -10,7 +10,7 @@ flags := -std=gnu11 -g -O2 -flto -flto-partition=one -I$(lib) -I$(top)/uapi
 
 model := $(filter-out main.c planted.c,$(wildcard *.c))
 judges := $(patsubst %,$(lib)/maintenance/%.c,application health heirs margin tally trim)
-others := $(patsubst %,$(lib)/maintenance/%.c,need node pause rebuild remedy room)
+others := $(patsubst %,$(lib)/maintenance/%.c,need node pause quarantine rebuild remedy room)
 inputs := $(model) $(judges) $(others) $(wildcard *.h $(lib)/maintenance/*.h)
 
 $(top)/build/repairs: main.c $(inputs)

@@ -44,7 +44,10 @@ enum paxos_access_op {
 	PAXOS_ACCESS_PROGRESS,
 	PAXOS_ACCESS_REPORT,
 	/* Release 0.7 lacks the rest. */
-	PAXOS_ACCESS_SCRUB
+	PAXOS_ACCESS_SCRUB,
+	PAXOS_ACCESS_DAMAGED,
+	PAXOS_ACCESS_DIVERGED,
+	PAXOS_ACCESS_REJECT
 };
 
 /* In the instance of PAXOS_ACCESS_FAILED and _PASSED: the application saves no state. */

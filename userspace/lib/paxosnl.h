@@ -556,6 +556,36 @@ enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instan
 enum paxosnl_status paxosnl_log_withdraw(struct paxosnl_log *log);
 
 /**
+ * enum paxosnl_quarantine - what an application has found to be bad
+ * @PAXOSNL_STATE_DAMAGED: its files. Until its next paxosnl_log_durable(), they count as no copy,
+ *	and the handle saves nothing. A save that is under way fails. Earlier snapshots stay in use.
+ * @PAXOSNL_STATE_DIVERGED: its state differs from that of the other hosts. In addition, the node
+ *	sets its snapshot aside for good, and ends the transfers of it.
+ * @PAXOSNL_SNAPSHOT_DAMAGED: the state that "load" is reading, although all reads have succeeded.
+ *	"load" must then fail, and leave the application's state as it was. The node sets the
+ *	snapshot aside, and the handle waits for that of another member.
+ */
+enum paxosnl_quarantine {
+	PAXOSNL_STATE_DAMAGED = 1,
+	PAXOSNL_STATE_DIVERGED,
+	PAXOSNL_SNAPSHOT_DAMAGED
+};
+
+/**
+ * paxosnl_log_quarantine - keep a bad state or snapshot from being copied
+ * @log: the handle of an application with "save"; for a state, as for paxosnl_log_durable()
+ * @what: what is bad
+ *
+ * The application goes on getting values. It may repeat the call, and makes it in place of the
+ * first paxosnl_log_durable() if it starts with a bad state. After a call from a callback, or while
+ * the service is away, the node learns of it in a later paxosnl_log_run(). The service of release
+ * 0.7 only withdraws the position.
+ *
+ * Return: PAXOSNL_OK or an error. If the node's files cannot be changed, the handle tries again.
+ */
+enum paxosnl_status paxosnl_log_quarantine(struct paxosnl_log *log, enum paxosnl_quarantine what);
+
+/**
  * paxosnl_log_durable_due - tell whether the application should flush and report its position now
  * @log: the handle
  *

@@ -260,6 +260,11 @@ static bool log_step_reader(struct paxosnl_log *log)
 		flushed_disown(r);
 	if (rc < 0 && rc != -ENODATA)
 		log->unreported = log->stuck;
+	/* The node keeps a rejected snapshot until it hears of a later state. */
+	if (r->rejects) {
+		r->rejects = false;
+		log->reports_from = reader_instance(r) + 1;
+	}
 	if (r->broken && !log->gave_up) {
 		log->gave_up = true;
 		locks_give_up(log);
@@ -1120,7 +1125,8 @@ uint64_t paxosnl_log_hash(const struct paxosnl_log *log)
 	return reader_is_ahead(r) ? r->service.hash : r->hash;
 }
 
-enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instance)
+/* From here on, the node trims by the positions that the application reports. */
+static enum paxosnl_status log_use_positions(struct paxosnl_log *log, uint64_t instance)
 {
 	struct reader *r = log->reader;
 
@@ -1149,13 +1155,50 @@ enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instan
 	return PAXOSNL_OK;
 }
 
+enum paxosnl_status paxosnl_log_durable(struct paxosnl_log *log, uint64_t instance)
+{
+	const enum paxosnl_status status = log_use_positions(log, instance);
+
+	if (!status)
+		flushed_resume(log->reader);
+	return status;
+}
+
 enum paxosnl_status paxosnl_log_withdraw(struct paxosnl_log *log)
 {
-	const enum paxosnl_status status = paxosnl_log_durable(log, 0);
+	const enum paxosnl_status status = log_use_positions(log, 0);
 
 	if (!status)
 		flushed_withdraw(log->reader);
 	return status;
+}
+
+static enum paxosnl_status log_reject_snapshot(struct paxosnl_log *log)
+{
+	if (log_may_use(log) || log_may_save(log))
+		return PAXOSNL_FAILED;
+	if (!log->reader->in_load)
+		return log_fail(log, EINVAL, "only \"load\" can report a damaged snapshot");
+	log->reader->rejects = true;
+	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_quarantine(struct paxosnl_log *log, enum paxosnl_quarantine what)
+{
+	int rc;
+
+	if (what == PAXOSNL_SNAPSHOT_DAMAGED)
+		return log_reject_snapshot(log);
+	if (what != PAXOSNL_STATE_DAMAGED && what != PAXOSNL_STATE_DIVERGED)
+		return log_fail(log, EINVAL, "invalid kind: expected enum paxosnl_quarantine");
+	if (log_use_positions(log, 0))
+		return PAXOSNL_FAILED;
+	flushed_quarantine(log->reader, what);
+	/* A callback may run in the middle of a reply, which a request would cut. */
+	if (log->busy)
+		return PAXOSNL_OK;
+	rc = flushed_tell_quarantine(log->reader);
+	return rc ? log_request_failed(log, rc) : PAXOSNL_OK;
 }
 
 bool paxosnl_log_durable_due(const struct paxosnl_log *log)

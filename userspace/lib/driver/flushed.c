@@ -33,7 +33,9 @@ bool flushed_is_due(const struct reader *r)
 	const struct flushed *f = &r->flushed;
 	const uint64_t instance = reader_instance(r);
 
-	return reader_is_durable(r) && !r->broken && !f->withdrawn && instance > f->instance &&
+	if (f->withdrawn || f->quarantine)
+		return false;
+	return reader_is_durable(r) && !r->broken && instance > f->instance &&
 	       (!f->instance || reader_fills(r, f->instance, instance, FLUSH_DUE) ||
 		flushed_is_urgent(r) || (!f->stored && f->instance < r->st.group.trim));
 }
@@ -56,12 +58,55 @@ static bool flushed_pauses(const struct flushed *f)
 	return f->retry_at && nl_now() < f->retry_at;
 }
 
+/* A service of release 0.7 sets no snapshot aside, so only this handle refuses it. */
+static int flushed_tell_old_service(struct reader *r)
+{
+	struct flushed *f = &r->flushed;
+	struct snapshot s;
+
+	if (f->quarantine == PAXOSNL_STATE_DIVERGED && !f->retell_at && !store_find(&r->st, &s)) {
+		r->refused = snapshot_digest(&s);
+		snapshot_close(&s);
+	}
+	f->retell_at = nl_now() + OLD_PAUSE;
+	return store_withdraw_durable(&r->st, 0, &r->label);
+}
+
+/* Tell the node of the quarantine, if that is due. Returns an error that the program should see. */
+int flushed_tell_quarantine(struct reader *r)
+{
+	struct flushed *f = &r->flushed;
+	const bool is_due = !f->begun || (f->retell_at && nl_now() >= f->retell_at);
+	int rc;
+
+	if (!f->quarantine || !is_due || flushed_pauses(f))
+		return 0;
+	/* The group may be starting again. */
+	if (store_update(&r->st) || !r->st.group.has_identity)
+		return 0;
+	if (r->saver && !saver_cancel(r->saver))
+		reader_end_save(r);
+	if (f->quarantine == PAXOSNL_STATE_DIVERGED)
+		r->saved = 0;
+	rc = store_quarantine_state(&r->st, f->quarantine, &r->label);
+	if (rc == -EOPNOTSUPP)
+		rc = flushed_tell_old_service(r);
+	else if (!rc)
+		f->retell_at = 0;
+	f->begun = !rc || rc == -EOPNOTSUPP;
+	return flushed_note(r, rc);
+}
+
 /* Tell the node once where the state has begun, see store_withdraw_durable(). Returns @broken. */
 int flushed_begin(struct reader *r)
 {
 	struct flushed *f = &r->flushed;
 	int rc;
 
+	if (f->quarantine) {
+		flushed_tell_quarantine(r);
+		return r->broken;
+	}
 	if (f->begun || f->unsupported || flushed_pauses(f))
 		return 0;
 	rc = store_withdraw_durable(&r->st,
@@ -113,20 +158,52 @@ void flushed_disown(struct reader *r)
 	r->flushed.on = false;
 }
 
-/* The next step tells the node, and saves the state. No earlier report may arrive after that. */
-void flushed_withdraw(struct reader *r)
+/* The next step tells the node. No earlier report may arrive after that. */
+static void flushed_forget(struct reader *r)
 {
 	struct flushed *f = &r->flushed;
 
-	if (f->withdrawn)
-		return;
 	flushed_collect(r, true);
 	flushed_stall(r);
-	f->withdrawn = true;
 	f->begun = false;
 	f->instance = 0;
 	f->stored = 0;
+}
+
+/* The next step also saves the state. */
+void flushed_withdraw(struct reader *r)
+{
+	if (r->flushed.withdrawn)
+		return;
+	flushed_forget(r);
+	r->flushed.withdrawn = true;
 	r->saved = 0;
+}
+
+/* Makes no request, so a callback may call it. Damage does not end a divergence. */
+void flushed_quarantine(struct reader *r, enum paxosnl_quarantine what)
+{
+	struct flushed *f = &r->flushed;
+
+	if (f->quarantine == what || f->quarantine == PAXOSNL_STATE_DIVERGED)
+		return;
+	if (r->saver)
+		saver_cancel(r->saver);
+	flushed_forget(r);
+	f->quarantine = what;
+	f->retell_at = 0;
+	f->retry_at = 0;
+}
+
+/* The application has reported a position, so its state is usable. */
+void flushed_resume(struct reader *r)
+{
+	struct flushed *f = &r->flushed;
+
+	if (!f->quarantine)
+		return;
+	f->quarantine = 0;
+	f->begun = false;
 }
 
 static void flushed_keep_running(struct reader *r)
@@ -135,7 +212,7 @@ static void flushed_keep_running(struct reader *r)
 	const uint64_t now = nl_now();
 	int rc;
 
-	if (now < f->running_at || r->unadmitted || !f->begun || f->withdrawn)
+	if (now < f->running_at || r->unadmitted || !f->begun || f->withdrawn || f->quarantine)
 		return;
 	rc = store_keep_running(&r->st, &f->running);
 	f->running_at = now + (rc == -EOPNOTSUPP ? OLD_PAUSE : 1000 * READER_LOOK / 2);
@@ -191,6 +268,7 @@ void flushed_end(struct reader *r)
 	struct flushed *f = &r->flushed;
 
 	flushed_collect(r, true);
+	flushed_tell_quarantine(r);
 	if (flushed_may_store(r) && !r->broken && !reader_is_ahead(r) && f->instance > f->stored)
 		store_note_durable(&r->st, f->instance, &r->label);
 	flushed_stall(r);

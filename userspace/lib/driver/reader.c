@@ -30,6 +30,9 @@
 #define LOAD_PAUSE	3000000
 #define SAVE_PAUSE_MAX	30000000
 
+/* A helper of 0.7 fetches a rejected snapshot again as soon as it is gone. In microseconds. */
+#define REJECT_PAUSE	10000000
+
 #define NO_ROOM_TO_LOAD	"the application has no room to load the snapshot"
 
 /* A program that has saved the first state waits this many ms for the group to learn of it. */
@@ -263,6 +266,7 @@ int reader_check_label(struct reader *r)
 struct load {
 	struct reader *reader;
 	int result;	/* of the application's function */
+	bool rejected;	/* that has failed because the content is damaged */
 };
 
 static int reader_load_cb(FILE *file, void *load)
@@ -291,7 +295,15 @@ static int reader_replace(struct reader *r, struct snapshot *s, struct load *l)
 	return r->service.load(s->fd, r->data) ? -ECANCELED : 0;
 }
 
-/* A failed load from a stream has left the state as it was, so the reader goes back too. */
+/* Has a load with the result @rc left the state as it was, without a failure of the application? */
+static bool load_has_kept_state(const struct load *l, int rc)
+{
+	if (l->rejected)
+		return true;
+	return reader_streams(l->reader) && l->result && (rc != -ECANCELED || l->result == -ENOSPC);
+}
+
+/* If the state has stayed as it was, the reader goes back too. */
 static int reader_replace_or_stay(struct reader *r, struct snapshot *s, struct load *l)
 {
 	const uint64_t hash = r->hash, saved = r->saved, instance = r->service.instance;
@@ -302,11 +314,15 @@ static int reader_replace_or_stay(struct reader *r, struct snapshot *s, struct l
 	if (paxosnl_sessions_open(&t, 1))
 		return -ENOMEM;
 	r->sessions = t;
+	r->in_load = true;
+	r->rejects = false;
 	rc = reader_replace(r, s, l);
+	r->in_load = false;
+	l->rejected = r->rejects && rc == -ECANCELED;
 	/* The node is to record a failure of the application at the snapshot's instance. */
-	if (!l->result || (rc == -ECANCELED && l->result != -ENOSPC)) {
+	if (!load_has_kept_state(l, rc)) {
 		paxosnl_sessions_close(old);
-		return rc ? -ECANCELED : 0;
+		return rc && reader_streams(r) ? -ECANCELED : rc;
 	}
 	paxosnl_sessions_close(t);
 	r->sessions = old;
@@ -332,6 +348,19 @@ static void reader_progress_cb(void *reader)
 		r->progress(r->data);
 }
 
+/* @s is known to be bad. Let the node set it aside, so that the helper fetches another. */
+static int reader_refuse(struct reader *r, const struct snapshot *s)
+{
+	int rc;
+
+	if (nl_now() >= r->reject_at) {
+		rc = store_reject(&r->st, r->refused, &r->label);
+		r->reject_at = nl_now() + (rc == -EAGAIN ? 1000 * READER_LOOK : REJECT_PAUSE);
+	}
+	return nl_errorf(r->st.nl, -ENODATA, "the state in the snapshot of instance %" PRIu64
+			 " is bad: the node waits for another snapshot", s->instance);
+}
+
 /*
  * The host's service may end while it sends a snapshot. So get the whole snapshot before anything
  * is replaced, unless the load can be repeated. After most other errors the reader is broken.
@@ -345,7 +374,7 @@ static int reader_load_state(struct reader *r, struct snapshot *s)
 	if (!rc && reader_streams(r)) {
 		reader_tell_loading(r, false);
 		rc = reader_replace_or_stay(r, s, &l);
-		if (l.result == -ENOSPC) {
+		if (l.result == -ENOSPC && !l.rejected) {
 			r->load_at = nl_now() + LOAD_PAUSE;
 			return nl_error(r->st.nl, -ENODATA, NO_ROOM_TO_LOAD);
 		}
@@ -361,9 +390,14 @@ static int reader_load_state(struct reader *r, struct snapshot *s)
 	if (s->remote && remote_is_away(rc))
 		return nl_error(r->st.nl, -ENODATA, "the service has not sent the whole snapshot");
 	if (!rc && !reader_streams(r))
-		rc = reader_replace(r, &copy, &l);
+		rc = reader_replace_or_stay(r, &copy, &l);
 	if (copy.fd != s->fd)
 		close(copy.fd);
+	if (l.rejected) {
+		r->refused = snapshot_digest(s);
+		r->reject_at = 0;
+		return reader_refuse(r, s);
+	}
 	r->broken = rc && rc != -EMEDIUMTYPE ? store_unreadable(&r->st, s, rc) : rc;
 	return r->broken;
 }
@@ -414,9 +448,13 @@ static int reader_load(struct reader *r)
 	}
 	if (r->load_at && nl_now() < r->load_at)
 		return nl_error(r->st.nl, -ENODATA, NO_ROOM_TO_LOAD);
+	if (r->flushed.quarantine == PAXOSNL_STATE_DIVERGED && !r->flushed.begun)
+		return nl_error(r->st.nl, -ENODATA, "the node has not set its snapshot aside yet");
 	if (reader_pass(r))
 		return 0;
 	rc = reader_find(&r->st, r->sessions, &s);
+	if (!rc && r->refused && snapshot_digest(&s) == r->refused)
+		rc = reader_refuse(r, &s);
 	if (!rc && !s.has_state)
 		rc = nl_errorf(r->st.nl, -ENODATA,
 			       "the snapshot in %s has only sessions: unless a member has a state, use a new group, or save a first one for the last decided instance: \"paxosctl snapshot save %s instance N file FILE\"",
@@ -466,8 +504,10 @@ static int reader_note_save(struct reader *r, uint64_t instance, int rc)
 {
 	/* The service needs an earlier snapshot for the sessions, which the helper will fetch. */
 	const bool waits = rc == -EAGAIN || (rc == -ENODATA && nl_mode(r->st.nl)->served);
+	/* An application that has reported its bad state knows why the save has failed. */
+	const bool is_expected = rc == -EEXIST || rc == -ERANGE || r->flushed.quarantine;
 
-	r->unsaved = rc == -EEXIST || rc == -ERANGE || waits ? 0 : rc;
+	r->unsaved = is_expected || waits ? 0 : rc;
 	if (r->unsaved)
 		r->checked_at = nl_now();
 	if (rc && (r->service.size || nl_mode(r->st.nl)->served))
@@ -500,6 +540,8 @@ int reader_save(struct reader *r)
 {
 	int rc = reader_look(r);
 
+	if (!rc && r->flushed.quarantine)
+		rc = nl_error(r->st.nl, -EBUSY, WHY_QUARANTINED);
 	if (!rc && reader_is_ahead(r))
 		rc = nl_error(r->st.nl, -ENODATA, "the log has not reached the state's instance");
 	if (rc || r->saved == reader_instance(r))
@@ -583,6 +625,8 @@ static bool reader_is_due(struct reader *r)
 
 	if (!reader_saves(r) || r->unsaved || r->saver || r->unadmitted || instance > g->prefix ||
 	    (r->save_at && nl_now() < r->save_at))
+		return false;
+	if (r->flushed.quarantine)
 		return false;
 	if (reader_is_durable(r) && !r->flushed.withdrawn)
 		return reader_is_demanded(r);

@@ -15,6 +15,8 @@
  */
 #define READER_LOOK	1000
 
+#define WHY_QUARANTINED	"cannot save: the application has reported that its state is bad"
+
 /**
  * struct origin - identifies the log that a reader or a view has read
  * @identity: identity of the group at the last read
@@ -31,6 +33,8 @@ struct origin {
  * @unsupported: the host's service is of a release without such positions
  * @begun: the node knows of no later position than the state has
  * @withdrawn: see paxosnl_log_withdraw()
+ * @quarantine: PAXOSNL_STATE_DAMAGED or _DIVERGED, 0 = the state is usable
+ * @retell_at: when to tell a service of release 0.7 of @quarantine again, 0 = never
  * @instance: the last report
  * @stored: the last one that the node has stored, 0 = none
  * @stored_at: time of the last attempt to store one
@@ -44,6 +48,8 @@ struct flushed {
 	bool unsupported;
 	bool begun;
 	bool withdrawn;
+	enum paxosnl_quarantine quarantine;
+	uint64_t retell_at;
 	uint64_t instance;
 	uint64_t stored;
 	uint64_t stored_at;
@@ -90,6 +96,10 @@ struct lineage {
  * @save_at: the reader begins no save by itself before this time, in microseconds
  * @saved_from: when the last save has begun
  * @load_at: like @save_at, for a load that had no room
+ * @in_load: the application's "load" is running
+ * @rejects: that call has reported PAXOSNL_SNAPSHOT_DAMAGED
+ * @refused: snapshot_digest() of the last snapshot that is known to be bad, 0 = none
+ * @reject_at: like @save_at, for asking the node again to set that snapshot aside
  * @target: the reader applies the log up to this instance before it checks if a snapshot is due
  * @begun: the reader has loaded its first snapshot, or has found that there is none to load
  * @label_checked: reader_check_label() has succeeded
@@ -129,6 +139,10 @@ struct reader {
 	uint64_t save_at;
 	uint64_t saved_from;
 	uint64_t load_at;
+	bool in_load;
+	bool rejects;
+	uint64_t refused;
+	uint64_t reject_at;
 	uint64_t target;
 	bool begun;
 	bool label_checked;
@@ -245,6 +259,9 @@ bool reader_fills(const struct reader *r, uint64_t from, uint64_t to, double fra
 bool flushed_is_due(const struct reader *r);
 int flushed_begin(struct reader *r);
 void flushed_withdraw(struct reader *r);
+void flushed_quarantine(struct reader *r, enum paxosnl_quarantine what);
+int flushed_tell_quarantine(struct reader *r);
+void flushed_resume(struct reader *r);
 void flushed_disown(struct reader *r);
 int flushed_store(struct reader *r);
 void flushed_stall(struct reader *r);

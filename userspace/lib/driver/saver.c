@@ -14,6 +14,9 @@
 
 #define SAVER_CHUNK	65536
 
+/* The thread and saver_cancel() race to leave SAVE_OPEN. Only SAVE_SEALED gives a snapshot. */
+enum saver_fate { SAVE_OPEN, SAVE_SEALED, SAVE_CANCELLED };
+
 /**
  * struct saver - a snapshot or a durable position that is being written
  * @st: the node's store, with the saver's own socket, as it was when the state was frozen
@@ -30,6 +33,7 @@
  * @durable: the service reports positions
  * @fixed: from store_fix_base()
  * @based: that call has succeeded; atomic
+ * @fate: enum saver_fate; atomic
  * @pid: the process that has @thread, 0 = there is no thread
  * @thread: the thread
  * @checked_at: when @pid was last compared with this process, in microseconds
@@ -53,6 +57,7 @@ struct saver {
 	bool durable;
 	struct fixed fixed;
 	bool based;
+	int fate;
 	pid_t pid;
 	pthread_t thread;
 	uint64_t checked_at;
@@ -61,6 +66,20 @@ struct saver {
 	bool finished;
 	char buffer[];
 };
+
+/* Returns true if the save has this fate afterwards. */
+static bool saver_decide(struct saver *s, int fate)
+{
+	int old = SAVE_OPEN;
+
+	return __atomic_compare_exchange_n(&s->fate, &old, fate, false, __ATOMIC_ACQ_REL,
+					   __ATOMIC_ACQUIRE) || old == fate;
+}
+
+static bool saver_is_cancelled(const struct saver *s)
+{
+	return __atomic_load_n(&s->fate, __ATOMIC_ACQUIRE) == SAVE_CANCELLED;
+}
 
 static void saver_advance(struct saver *s)
 {
@@ -75,7 +94,7 @@ static ssize_t saver_pass(void *saver, const char *bytes, size_t length)
 	struct saver *s = saver;
 
 	errno = ECANCELED;
-	if (!s->to || !fwrite(bytes, length, 1, s->to))
+	if (!s->to || saver_is_cancelled(s) || !fwrite(bytes, length, 1, s->to))
 		return 0;
 	saver_advance(s);
 	return (ssize_t)length;
@@ -90,7 +109,7 @@ static int saver_stream_cb(FILE *to, void *saver)
 	failed = s->stream(s->file, s->data) || fflush(s->file) || ferror(s->file);
 	s->stream = NULL;
 	s->to = NULL;
-	return failed;
+	return failed || !saver_decide(s, SAVE_SEALED);
 }
 
 /* Like spool_save_cb(), and tell of the progress. */
@@ -101,14 +120,14 @@ static int saver_copy_cb(FILE *to, void *saver)
 	ssize_t n = -1;
 	off_t at;
 
-	for (at = 0; bytes; at += n) {
+	for (at = 0; bytes && !saver_is_cancelled(s); at += n) {
 		saver_advance(s);
 		n = TEMP_FAILURE_RETRY(pread(s->spool, bytes, SAVER_CHUNK, at));
 		if (n <= 0 || !fwrite(bytes, (size_t)n, 1, to))
 			break;
 	}
 	free(bytes);
-	return n != 0;
+	return n || !saver_decide(s, SAVE_SEALED);
 }
 
 static int saver_write(struct saver *s, const struct fixed *f)
@@ -136,7 +155,7 @@ static int saver_write(struct saver *s, const struct fixed *f)
 		rc = snapshot_save_frozen(&s->st, f, s->sessions, &s->label, saver_copy_cb, s);
 	/* If paxosd has restarted meanwhile, the log may still have the base. */
 	if (!f || (nl_mode(s->st.nl)->served && remote_is_away(rc)))
-		rc = snapshot_save_table(&s->st, s->sessions, &s->label, spool_save_cb, &s->spool);
+		rc = snapshot_save_table(&s->st, s->sessions, &s->label, saver_copy_cb, s);
 	return rc;
 }
 
@@ -282,6 +301,12 @@ struct saver *saver_begin_report(const struct reader *r)
 	return s;
 }
 
+/* Let the save fail. Returns false if it has the whole state already, and is about to end. */
+bool saver_cancel(struct saver *s)
+{
+	return saver_decide(s, SAVE_CANCELLED);
+}
+
 /* Would the helper know of the save if it saw a later position? @st is the reader's. */
 bool saver_is_heeded(const struct saver *s, const struct store *st)
 {
@@ -326,6 +351,8 @@ int saver_end(struct saver *s, struct paxosnl *nl, uint64_t *instance)
 	*instance = s->instance;
 	if (!s->finished)
 		rc = nl_error(nl, -EAGAIN, "the save has stayed in the parent of this process");
+	else if (saver_is_cancelled(s))
+		rc = nl_error(nl, -EAGAIN, WHY_QUARANTINED);
 	else
 		rc = s->error ? nl_error(nl, s->error, paxosnl_error(s->st.nl)) : 0;
 	saver_free(s);

@@ -55,7 +55,7 @@ struct rebuild_view node_view(const struct node_facts *f)
 		.position = f->position, .has_position = f->has_position,
 		.has_sessions = f->has_sessions, .wanted = app.wanted, .saves_here = saves_here(f),
 		.works = f->application.works, .progress_at = app.progress_at, .node = f->node,
-		.start = UINT64_MAX,
+		.rejected = f->quarantine.rejected, .start = UINT64_MAX,
 	};
 }
 

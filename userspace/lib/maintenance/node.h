@@ -50,6 +50,7 @@ struct node_facts {
 	uint64_t position;
 	bool has_position;
 	bool has_sessions;
+	struct quarantine quarantine;
 
 	uint64_t state_bytes;	/* of the state in @file */
 	uint64_t copied;	/* instance of the last snapshot that came from a member */

@@ -37,12 +37,16 @@
 #define OFFER_VALID		600000	/* the size of an offered snapshot counts for this time */
 #define HUNG_WAIT_FIRST		15000	/* after a transfer that hung */
 #define HUNG_WAIT_MAX		180000
+#define REJECTED_WAIT_FIRST	1000	/* after the second snapshot that the application rejects */
+#define REJECTED_WAIT_MAX	180000
 
 /* PHASE_ASKING and PHASE_SAVING */
 #define ASK_STALLS		120000	/* without a sign that the child runs */
 #define SAVE_BEGIN_WAIT		2000	/* for the source's application to begin any work */
 #define SAVE_STALLS		15000	/* without progress of the source's save */
 #define SAVE_POLL_MAX		500	/* between two questions whether the save has ended */
+#define APPEND_WAIT		200	/* for the source to learn the entry of DO_APPEND */
+#define RENEW_AGAIN		5000	/* between two requests to replace a rejected snapshot */
 
 /* PHASE_TRANSFER */
 #define TRANSFER_STALLS		60000	/* without a block */
@@ -300,16 +304,27 @@ static uint64_t least_useful_instance(const struct rebuild *r, const struct rebu
 	return MAX(present, need_is_repair(r, v) ? v->log.trim : v->log.trim + 1);
 }
 
-/* The leader comes last, because it has other work. */
+/*
+ * The leader comes last, because it has other work. After a rejection the members take turns,
+ * because each save of one may be bad.
+ */
+static uint32_t choose_source(const struct rebuild *r, const struct rebuild_view *v,
+			      uint64_t untried)
+{
+	const uint64_t last = nodes_only(r->replacement.last);
+	const uint64_t preferred = last ? ~(2 * last - 1) : ~nodes_only(v->leader);
+
+	return nodes_first(untried & preferred ? : untried);
+}
+
 static unsigned int ask_next(struct rebuild *r, const struct rebuild_view *v, uint64_t now)
 {
 	const uint64_t untried = v->up & ~r->search.tried;
-	const uint64_t followers = untried & ~nodes_only(v->leader);
 
 	if (!untried)
 		return end_search(r, v, now);
 	r->attempt = (struct rebuild_attempt){
-		.source = nodes_first(followers ? : untried),
+		.source = choose_source(r, v, untried),
 		.least = least_useful_instance(r, v),
 		.state = !is_urgent(r, now),
 		.inquires = need_is_repair(r, v) || now - r->need.since >= ASK_QUIET,
@@ -403,6 +418,8 @@ static unsigned int take_refusal(struct rebuild *r, const struct rebuild_view *v
 	const bool has_useful_state = h->state && h->state >= v->start;
 	unsigned int said = 0;
 
+	if (a->renews)
+		return ask_next(r, v, now);
 	/* Each further member that is asked would save its whole state too. */
 	if (need_is_repair(r, v) && follow_save(r, h, now))
 		return await_save(r, h, now);
@@ -419,13 +436,38 @@ static unsigned int take_refusal(struct rebuild *r, const struct rebuild_view *v
  * Under writes, the entries after an earlier save have used up a part of the room that the rebuild
  * needs. A transfer that has broken off goes on, however.
  */
-static bool prefers_new_save(const struct rebuild *r, const struct rebuild_event *e, uint64_t now)
+static bool prefers_new_save(const struct rebuild *r, const struct rebuild_event *e,
+			     bool is_rejected, uint64_t now)
 {
 	const struct holdings *h = &e->has;
 	const bool can_save_later = h->extended && can_save(h) && e->instance < h->state;
 	const bool resumes = e->instance == r->fetching;
 
-	return can_save_later && !resumes && !r->attempt.repeated && rebuild_sees_writes(r, now);
+	if (!can_save_later || r->attempt.repeated)
+		return false;
+	return is_rejected || (!resumes && rebuild_sees_writes(r, now));
+}
+
+/*
+ * The source offers a snapshot that the application has rejected. A request for a later one makes
+ * it save, if the log has a later entry. That request is made only once, and a later search gets
+ * the result: at a second one, the source would carry the bad state to the later instance.
+ */
+static unsigned int refuse_offer(struct rebuild *r, const struct rebuild_view *v,
+				 const struct rebuild_event *e, uint64_t now)
+{
+	const bool may_save = !e->has.busy && (can_save(&e->has) || !e->has.fetched);
+	struct rebuild_replacement *p = &r->replacement;
+
+	if (!may_save || now < p->renew_at)
+		return leave_source(r, v, -EILSEQ, now);
+	p->renew_at = now + RENEW_AGAIN;
+	p->last = r->attempt.source;
+	r->attempt.renews = true;
+	r->attempt.least = e->instance + 1;
+	enter(r, PHASE_SAVING);
+	r->saving = (struct rebuild_saving){ .ask_at = now + APPEND_WAIT };
+	return DO_HANG_UP | (r->highest > e->instance ? 0 : DO_APPEND);
 }
 
 static unsigned int take_offer(struct rebuild *r, const struct rebuild_view *v,
@@ -434,16 +476,19 @@ static unsigned int take_offer(struct rebuild *r, const struct rebuild_view *v,
 	struct rebuild_attempt *a = &r->attempt;
 	const bool repairs = e->has_state && need_is_repair(r, v);
 	const bool saves_on_demand = a->began_at || e->has.durable || e->has.live;
+	const bool is_rejected = rejections_have(&v->rejected, e->digest);
 
 	r->need.bytes = e->bytes;
 	if (v->lacks_room)
 		return wait_for_room(r, v, now);
-	if (repairs && prefers_new_save(r, e, now)) {
+	if (repairs && prefers_new_save(r, e, is_rejected, now)) {
 		a->least = e->has.state;
 		a->repeated = true;
 		r->need.unsaving &= ~nodes_only(a->source);
 		return ask(r, now);
 	}
+	if (is_rejected)
+		return refuse_offer(r, v, e, now);
 	if (repairs && saves_on_demand) {
 		keep_after(r, e->instance, true, now);
 		a->sent_at = now;
@@ -452,6 +497,7 @@ static unsigned int take_offer(struct rebuild *r, const struct rebuild_view *v,
 		/* A trim would write a later snapshot, and the directory then refuses this one. */
 		r->keep = e->instance;
 	}
+	a->digest = e->digest;
 	r->fetching = e->instance;
 	enter(r, PHASE_TRANSFER);
 	r->transfer = (struct rebuild_transfer){ .progress_at = now };
@@ -645,6 +691,8 @@ static unsigned int step_fetched(struct rebuild *r, const struct rebuild_view *v
 {
 	struct rebuild_fetched *f = &r->fetched;
 
+	if (rejections_have(&v->rejected, r->attempt.digest))
+		return finish(r, now);
 	if (r->status.phase == PHASE_LOADING)
 		follow_load(r, v, now);
 	if (v->log.prefix != f->prefix && f->prefix < f->goal)
@@ -691,6 +739,10 @@ static unsigned int begin_search(struct rebuild *r, const struct rebuild_view *v
 	if (can_install(v)) {
 		r->need.search_at = now + INSTALL_AGAIN;
 		return DO_INSTALL;
+	}
+	if (now < r->replacement.search_at) {
+		r->need.search_at = now + SEARCH_AGAIN_MAX;
+		return 0;
 	}
 	/* Only a new offer shows whether the state has shrunk. */
 	if (v->lacks_room && now - r->attempt.asked_at < OFFER_VALID)
@@ -808,11 +860,29 @@ static void observe_attempt(struct rebuild *r, const struct rebuild_view *v)
 		a->overtaken_after = MAX(r->highest, trim) - a->instance;
 }
 
+/* Each bad snapshot costs a transfer and a load, and often a save. */
+static void observe_rejections(struct rebuild *r, const struct rebuild_view *v, uint64_t now)
+{
+	struct rebuild_replacement *p = &r->replacement;
+
+	if (!v->rejected.count)
+		*p = (struct rebuild_replacement){ .rejections = 0 };
+	if (v->rejected.count == p->rejections)
+		return;
+	p->rejections = v->rejected.count;
+	if (rejections_have(&v->rejected, r->attempt.digest))
+		p->last = r->attempt.source;
+	if (p->rejections > 1)
+		p->wait = pause_back_off(p->wait, REJECTED_WAIT_FIRST, REJECTED_WAIT_MAX);
+	p->search_at = now + p->wait;
+}
+
 static void observe(struct rebuild *r, const struct rebuild_view *v, const struct rebuild_event *e,
 		    uint64_t now)
 {
 	rebuild_note_prefix(r, MAX(v->highest, v->log.prefix), now);
 	rebuild_track(&r->works_since, v->works, now);
+	observe_rejections(r, v, now);
 	if (e->kind == EVENT_COUNTED)
 		r->counted_at = now;
 	if (e->kind == EVENT_COUNTED && e->enough)

@@ -4,6 +4,7 @@
 #define PAXOSNL_REBUILD_H
 
 #include "holdings.h"
+#include "quarantine.h"
 
 #define ROUND		1000	/* the machine gets a step at least this often */
 #define LOOK_BUSY	5	/* between two looks at a log that may soon need a trim */
@@ -52,6 +53,7 @@ struct rebuild_view {
 	uint64_t lacks_room;	/* bytes that the disk lacks for the rest of the offered snapshot */
 	uint64_t child_steps;	/* rises while the child gets further */
 	uint64_t received;	/* bytes that the child has got from the source */
+	struct rejections rejected;
 	uint32_t node;
 	uint32_t leader;	/* 0 = none */
 	uint64_t voters;	/* the other voters, up or not */
@@ -68,6 +70,7 @@ struct rebuild_event {
 	uint64_t instance;	/* of the offered snapshot */
 	uint64_t bytes;
 	bool has_state;
+	uint64_t digest;	/* see snapshot_digest() */
 	bool told;		/* @has is valid; otherwise it is zeroed */
 	struct holdings has;
 };
@@ -89,6 +92,7 @@ enum rebuild_action {
 	DO_ASK			= 1 << 12,	/* start a child for &rebuild.attempt */
 	DO_COUNT		= 1 << 13,	/* count the copies */
 	DO_SAVE			= 1 << 14,	/* ask the node's application for a snapshot */
+	DO_APPEND		= 1 << 15,	/* submit an entry that no program sees */
 };
 
 /* Lasts until the node has got a snapshot, has made a futile attempt, or needs none any more. */
@@ -116,6 +120,8 @@ struct rebuild_attempt {
 	bool repeated;		/* the source has answered before */
 	bool awaited;		/* an application may be about to load the state */
 	bool late;		/* the log has no room for entries below the state */
+	bool renews;		/* the request only makes the source replace a rejected snapshot */
+	uint64_t digest;	/* of the snapshot that is fetched, 0 = none */
 	uint64_t log_size;	/* at the first request */
 	uint64_t asked_at;
 	uint64_t busy_at;	/* when the source last saved or loaded */
@@ -161,6 +167,15 @@ struct rebuild_pause {
 	bool ends_with_work;	/* the application hung in a save or a load when the pause began */
 };
 
+/* Lasts while the application waits for the replacement of a snapshot that it has rejected. */
+struct rebuild_replacement {
+	uint64_t rejections;	/* &rejections.count at the last step */
+	uint32_t last;		/* the member that comes last in a search, 0 = none */
+	uint64_t wait;		/* the wait after the last rejection */
+	uint64_t search_at;	/* when that ends */
+	uint64_t renew_at;	/* earliest time to make a further member save */
+};
+
 /* The results of the last plans for a trim. */
 struct rebuild_trims {
 	uint64_t helped;	/* see &trim_plan.helped */
@@ -199,6 +214,7 @@ struct rebuild {
 	struct rebuild_search search;
 	struct rebuild_attempt attempt;
 	struct rebuild_pause pause;
+	struct rebuild_replacement replacement;
 	struct rebuild_trims trims;
 	struct rebuilt result;
 	uint64_t wake_at;	/* the next step is due, UINT64_MAX = only for a crowded log */

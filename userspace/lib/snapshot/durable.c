@@ -65,7 +65,7 @@ bool store_has_position(const struct store *st)
 {
 	char path[PATH_MAX];
 
-	return !access(store_path(st, "durable", path), F_OK);
+	return !access(store_path(st, "durable", path), F_OK) || store_quarantine(st).state;
 }
 
 /* Like store_find(), but open "durable" if that is newer. */
@@ -102,7 +102,7 @@ uint64_t store_saved(struct store *st)
 }
 
 /* Returns -EMEDIUMTYPE if the newer file has another label than @own, and otherwise 0. */
-static int durable_check_label(struct store *st, struct snapshot *durable, const struct label *own)
+int durable_check_label(struct store *st, struct snapshot *durable, const struct label *own)
 {
 	struct snapshot s = { .fd = -1 };
 	const bool foreign = (!store_is_below(st, durable->instance) && !store_find(st, &s) &&
@@ -216,6 +216,7 @@ static int durable_change(struct store *st, uint64_t instance, const struct labe
 		rc = durable_rename(st, "durable", "withdrawn");
 	else if (!rc && !old.durable)
 		rc = durable_reinstate(st, instance, label);
+	rc = rc ? : store_end_quarantine(st);
 	snapshot_close(&old);
 	store_unlock(lock);
 	return rc;

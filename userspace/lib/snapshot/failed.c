@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "netlink/access.h"
@@ -88,7 +89,7 @@ int store_note_failed(struct store *st, bool saves, uint64_t instance, const str
 	return rc ? nl_errorf(st->nl, rc, "cannot write %s: %s", path, strerror(-rc)) : 0;
 }
 
-/* Sets *@ahead to the instance of this application's failure if that is still to pass, else 0. */
+/* Sets *@ahead to the instance of a failure or rejected snapshot that is still to pass, or to 0. */
 int store_note_passed(struct store *st, bool saves, uint64_t instance, const struct label *label,
 		      uint64_t *ahead)
 {
@@ -98,13 +99,15 @@ int store_note_passed(struct store *st, bool saves, uint64_t instance, const str
 	*ahead = 0;
 	if (nl_mode(st->nl)->served)
 		return failed_send(st, PAXOS_ACCESS_PASSED, saves, instance, label, ahead);
+	if (saves)
+		*ahead = store_end_rejections(st, instance);
 	if (store_find_failed(st, saves, &f))
 		return 0;
 	/* A node has only one state, so a new label there is the successor of the old one. */
 	if (!saves && (strcmp(f.label.name, label->name) || strcmp(f.label.topic, label->topic)))
 		return 0;
 	if (instance < f.instance)
-		*ahead = f.instance;
+		*ahead = *ahead ? MIN(*ahead, f.instance) : f.instance;
 	else
 		unlink(store_path(st, store_failed_file(saves), path));
 	return 0;

@@ -482,6 +482,17 @@ uint64_t snapshot_peek(int fd)
 	return be64toh(t.instance);
 }
 
+/* Get a number that stands for the body. Copies have the same, also those without secrets. */
+uint64_t snapshot_digest(const struct snapshot *s)
+{
+	uint8_t sum[SNAPSHOT_SUM];
+	uint64_t digest;
+
+	snapshot_sum(sum, s->index, s->blocks * SNAPSHOT_SUM);
+	memcpy(&digest, sum, sizeof(digest));
+	return be64toh(digest);
+}
+
 void snapshot_close(struct snapshot *s)
 {
 	if (s->fd >= 0)

@@ -113,6 +113,7 @@ void snapshot_hide_secrets(struct snapshot *s, uint64_t hash);
 int snapshot_open(struct snapshot *s, int fd);
 int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size);
 uint64_t snapshot_peek(int fd);
+uint64_t snapshot_digest(const struct snapshot *s);
 void snapshot_close(struct snapshot *s);
 size_t snapshot_block_length(const struct snapshot *s, uint64_t block);
 bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const void *bytes);
@@ -209,10 +210,21 @@ bool store_has_position(const struct store *st);
 bool store_is_below(const struct store *st, uint64_t instance);
 int store_find_newest(struct store *st, struct snapshot *s);
 uint64_t store_saved(struct store *st);
+int durable_check_label(struct store *st, struct snapshot *durable, const struct label *own);
 int store_note_durable(struct store *st, uint64_t instance, const struct label *label);
 int store_withdraw_durable(struct store *st, uint64_t instance, const struct label *label);
 bool store_has_sessions(struct store *st, uint64_t trim);
 int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t trim);
+
+/* quarantine.c: states and snapshots that the application has declared bad */
+
+struct quarantine store_quarantine(const struct store *st);
+int store_quarantine_state(struct store *st, enum paxosnl_quarantine what,
+			   const struct label *label);
+int store_end_quarantine(struct store *st);
+int store_reject(struct store *st, uint64_t digest, const struct label *label);
+uint64_t store_end_rejections(struct store *st, uint64_t instance);
+int store_check_recall(struct store *st, uint64_t recalls);
 
 /* activity.c: what that service is doing */
 
@@ -277,6 +289,7 @@ int store_read_mark(const struct store *st);
 void store_note_copy(const struct store *st, uint64_t instance);
 void store_note_skipped(const struct store *st, uint64_t instance);
 uint64_t store_skipped(const struct store *st);
+bool want_read(const struct store *st, const char *file, void *bytes, size_t length);
 struct save_request want_read_request(const struct store *st);
 struct stamp want_read_stamp(const struct store *st, const char *file);
 uint64_t want_read_copied(const struct store *st);
@@ -300,6 +313,7 @@ enum facts_part {
 	FACTS_HAS_POSITION	= 1 << 5,
 	FACTS_DISK		= 1 << 6,
 	FACTS_COPIED		= 1 << 7,
+	FACTS_QUARANTINE	= 1 << 8,
 	FACTS_APPLICATION = FACTS_ATTACHED | FACTS_VITALS | FACTS_SAVE | FACTS_REQUEST | FACTS_WORK,
 	FACTS_ROOM = FACTS_ATTACHED | FACTS_VITALS | FACTS_HAS_POSITION | FACTS_DISK,
 };

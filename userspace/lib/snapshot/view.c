@@ -57,6 +57,8 @@ void facts_read(const struct store *st, struct node_facts *f, unsigned int parts
 		f->disk = space_read_disk(st, a->device);
 	if (due & FACTS_COPIED)
 		f->copied = want_read_copied(st);
+	if (due & FACTS_QUARANTINE)
+		f->quarantine = store_quarantine(st);
 }
 
 /* In this order, a state that goes from one stage to the next shows in one of them. P22 */
@@ -147,7 +149,7 @@ void facts_read_repair(struct store *st, struct node_facts *f)
 {
 	facts_read_position(st, f);
 	f->has_sessions = store_has_sessions(st, f->trim);
-	facts_read(st, f, FACTS_APPLICATION | FACTS_HAS_POSITION);
+	facts_read(st, f, FACTS_APPLICATION | FACTS_HAS_POSITION | FACTS_QUARANTINE);
 }
 
 /* Like facts_read_log(), for a caller that needs only node_log(). */

@@ -64,7 +64,7 @@ static ssize_t want_read_some(const struct store *st, const char *file, void *by
 	return got < 0 ? -error : got;
 }
 
-static bool want_read(const struct store *st, const char *file, void *bytes, size_t length)
+bool want_read(const struct store *st, const char *file, void *bytes, size_t length)
 {
 	return want_read_some(st, file, bytes, length) == (ssize_t)length;
 }
@@ -248,6 +248,7 @@ int store_forget_application(const struct store *st)
 
 	unlink(store_path(st, "wanted", path));
 	unlink(store_path(st, "withdrawn", path));
+	unlink(store_path(st, "quarantine", path));
 	unlink(store_path(st, store_failed_file(true), path));
 	if ((unlink(store_path(st, "durable", path)) && errno != ENOENT) ||
 	    (unlink(store_path(st, "application", path)) && errno != ENOENT))

@@ -268,7 +268,7 @@ static int save_try(struct save *s)
 {
 	struct snapshot snapshot = { .fd = -1 }, sessions = { .fd = -1 };
 	const struct paxosnl_group *g = &s->st.group;
-	uint64_t start;
+	uint64_t start, recalls;
 	bool all;
 	int rc;
 
@@ -281,7 +281,9 @@ static int save_try(struct save *s)
 	memset(s->trailer.length, 0, sizeof(s->trailer.length));
 	s->trailer.log_used = htobe64(g->log_used);
 	s->written = 0;
-	rc = save_demand(s) ? : save_find(s, &snapshot);
+	rc = save_demand(s);
+	recalls = store_quarantine(&s->st).recalls;
+	rc = rc ? : save_find(s, &snapshot);
 	all = s->extent == EXTENT_LOG;
 	if (!rc && all && g->trim && g->trim < snapshot.instance) {
 		reader_keep_sessions(&s->st, g->trim);
@@ -297,6 +299,10 @@ static int save_try(struct save *s)
 		rc = save_entries(s, start, g->prefix);
 	rc = rc ? : save_snapshot(s, BACKUP_SESSIONS, &sessions) ? :
 	     save_snapshot(s, BACKUP_SNAPSHOT, &snapshot) ? : save_group(s) ? : save_end(s);
+	if (!rc && store_check_recall(&s->st, recalls)) {
+		fail_kernel(s->st.nl, "cannot back up \"%s\"", s->st.name);
+		rc = EXIT_REFUSED;
+	}
 	snapshot_close(&sessions);
 	snapshot_close(&snapshot);
 	return rc;
@@ -408,10 +414,8 @@ static int save_first_entry(struct save *s, uint32_t timeout)
 {
 	const uint64_t end = now_ms() + timeout;
 	struct store *st = &s->st;
-	uint64_t client;
 
-	randombytes_buf(&client, sizeof(client));
-	if (paxosnl_submit_close(st->nl, st->name, client | 1, 1, NULL))
+	if (submit_unseen(st))
 		return fail_kernel(st->nl, "cannot back up \"%s\"", st->name);
 	while (!store_update(st) && !st->group.prefix && now_ms() < end)
 		poll(NULL, 0, 10);

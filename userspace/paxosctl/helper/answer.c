@@ -143,6 +143,7 @@ int answer_member(struct transfer *t, struct store *st, const struct transfer_he
 	}
 	if (be64toh(want.state) == WANT_ANSWER)
 		return answer_search(t, st, be64toh(want.least));
+	t->recalls = store_quarantine(st).recalls;
 	rc = answer_offer(t, st, &want, &s);
 	if (!rc && s.index_length)
 		rc = answer_send(t, st, &s);

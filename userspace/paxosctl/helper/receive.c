@@ -49,6 +49,7 @@ static int child_ask(struct helper *h, const struct paxosnl_member *source, stru
 	h->st.nl->lock_patience = patience;
 	rc = tcp_connect_end(t->fd, 0) ? : transfer_ask(t, &h->st, h->machine.attempt.least, s);
 	*e = (struct rebuild_event){ .instance = s->instance, s->body, s->has_state };
+	e->digest = rc ? 0 : snapshot_digest(s);
 	/* A source that verified its snapshot now would undo the pauses of the transfer. */
 	e->told = h->machine.attempt.inquires && (rc ? rc == -ENODATA : s->has_state) &&
 		  !ask_one(&h->st, source, HOLDINGS_UNREAD, &e->has);

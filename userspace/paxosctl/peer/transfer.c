@@ -234,7 +234,7 @@ int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *
 			if (s->has_state)
 				store_note_need(st);
 			damage = snapshot_read_unverified(s, s->fd, i, bytes);
-			rc = damage ? :
+			rc = damage ? : store_check_recall(st, t->recalls) ? :
 			     transfer_put_block(t, st, bytes, snapshot_block_length(s, i));
 		}
 	}

@@ -44,6 +44,7 @@ struct presence_answer {
  *	@pause ends the transfer. The function raises it if it fails for that reason, with -ETIME.
  * @spare: how many of these waits are left
  * @file: name of the file in the node's directory that gets the blocks, NULL = "partial"
+ * @recalls: at the source, see store_check_recall()
  * @key: key for the authentication tags of messages
  * @messages: number of messages so far, in both directions
  * @received: total size in bytes of the blocks that came over this connection
@@ -61,6 +62,7 @@ struct transfer {
 	int patience;
 	int spare;
 	const char *file;
+	uint64_t recalls;
 	struct transfer_key key;
 	uint64_t messages;
 	uint64_t received;

@@ -384,6 +384,12 @@ static int answer_durable(struct peer *p)
 	watch_keep(p->st.nl, p->st.name);
 	if (p->request.op == PAXOS_ACCESS_DURABLE)
 		rc = store_note_durable(&p->st, p->request.instance, &label);
+	else if (p->request.op == PAXOS_ACCESS_DAMAGED)
+		rc = store_quarantine_state(&p->st, PAXOSNL_STATE_DAMAGED, &label);
+	else if (p->request.op == PAXOS_ACCESS_DIVERGED)
+		rc = store_quarantine_state(&p->st, PAXOSNL_STATE_DIVERGED, &label);
+	else if (p->request.op == PAXOS_ACCESS_REJECT)
+		rc = store_reject(&p->st, p->request.instance, &label);
 	else
 		rc = store_withdraw_durable(&p->st, p->request.instance, &label);
 	if (!rc)
@@ -548,6 +554,9 @@ static int answer_request(struct peer *p)
 		return answer_wait(p);
 	case PAXOS_ACCESS_DURABLE:
 	case PAXOS_ACCESS_WITHDRAW:
+	case PAXOS_ACCESS_DAMAGED:
+	case PAXOS_ACCESS_DIVERGED:
+	case PAXOS_ACCESS_REJECT:
 		return peer_look(p) ? : answer_durable(p);
 	case PAXOS_ACCESS_SAVING:
 		return peer_look(p) ? : answer_saving(p);

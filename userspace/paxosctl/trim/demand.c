@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A service with durable positions saves its state only on demand. */
 #include <poll.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,6 +37,15 @@ bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1])
 		   (s.instance >= st->group.trim || store_saved(st) >= st->group.trim);
 	snapshot_close(&s);
 	return possible;
+}
+
+/* Submit an entry that no program sees, so that a state can have a later instance. */
+int submit_unseen(struct store *st)
+{
+	uint64_t client;
+
+	randombytes_buf(&client, sizeof(client));
+	return paxosnl_submit_close(st->nl, st->name, client | 1, 1, NULL);
 }
 
 /* Let the application save a state of @least or later. Returns an exit code. */

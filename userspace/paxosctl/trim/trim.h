@@ -66,6 +66,7 @@ int retire_node(struct store *st, uint64_t below);
 bool demand_service(struct snapshot *s, char name[PAXOSNL_NAME_MAX + 1]);
 bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1]);
 bool demand_fetch(struct store *st);
+int submit_unseen(struct store *st);
 int demand_state(struct store *st, uint64_t least, const char *service);
 
 /* start.c */

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/* Remembers rejected snapshots, so that the helper does not fetch them again. */
+#include <sys/param.h>
+
+#include "quarantine.h"
+
+void rejections_add(struct rejections *r, uint64_t instance, uint64_t digest)
+{
+	if (!r->count)
+		r->instance = instance;
+	r->digests[r->count++ % REJECTIONS_KEPT] = digest;
+}
+
+bool rejections_have(const struct rejections *r, uint64_t digest)
+{
+	uint64_t i;
+
+	for (i = 0; i < MIN(r->count, REJECTIONS_KEPT); i++)
+		if (r->digests[i] == digest)
+			return true;
+	return false;
+}

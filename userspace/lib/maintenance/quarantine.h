@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* What an application has declared bad, see paxosnl_log_quarantine(). */
+#ifndef PAXOSNL_QUARANTINE_H
+#define PAXOSNL_QUARANTINE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define REJECTIONS_KEPT	8
+
+/* The snapshots that the application has rejected since it last had a state. */
+struct rejections {
+	uint64_t count;
+	uint64_t instance;			/* of the first one */
+	uint64_t digests[REJECTIONS_KEPT];	/* of the last ones, see snapshot_digest() */
+};
+
+/* The file "quarantine" has this structure. */
+struct quarantine {
+	uint64_t state;		/* PAXOSNL_STATE_DAMAGED or _DIVERGED, 0 = neither */
+	uint64_t recalls;	/* rises whenever the node's snapshot turns out bad */
+	struct rejections rejected;
+};
+
+void rejections_add(struct rejections *r, uint64_t instance, uint64_t digest);
+bool rejections_have(const struct rejections *r, uint64_t digest);
+
+#endif /* PAXOSNL_QUARANTINE_H */

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/*
+ * Takes a bad state out of use, see paxosnl_log_quarantine(). The files get other names, so that no
+ * release loads, offers or counts them. The file "quarantine" says why they are gone. P22
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "netlink/access.h"
+#include "netlink/nl.h"
+#include "snapshot.h"
+
+#define QUARANTINE	"quarantine"
+
+/* Only a new group has neither the identity nor the incarnation. */
+struct quarantine_file {
+	uint8_t identity[16];
+	uint8_t incarnation[16];
+	struct quarantine q;
+};
+
+/* The record of another group counts as empty. */
+struct quarantine store_quarantine(const struct store *st)
+{
+	const struct paxosnl_group *g = &st->group;
+	struct quarantine_file f;
+
+	if (!want_read(st, QUARANTINE, &f, sizeof(f)) ||
+	    (memcmp(f.identity, g->identity, sizeof(f.identity)) &&
+	     memcmp(f.incarnation, g->incarnation, sizeof(f.incarnation))))
+		return (struct quarantine){ .state = 0 };
+	return f.q;
+}
+
+/* The caller has locked the store. This also flushes the caller's renames. */
+static int quarantine_write(struct store *st, const struct quarantine *q)
+{
+	struct quarantine_file f = { .q = *q };
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, QUARANTINE, path),
+			    O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644);
+	int rc = fd < 0 ? -errno : 0, flushed;
+
+	memcpy(f.identity, st->group.identity, sizeof(f.identity));
+	memcpy(f.incarnation, st->group.incarnation, sizeof(f.incarnation));
+	rc = rc ? : snapshot_write_at(fd, &f, sizeof(f), 0);
+	if (!rc && fdatasync(fd))
+		rc = -errno;
+	if (fd >= 0)
+		close(fd);
+	flushed = store_flush(st);
+	return rc ? store_error(st, rc, "write", QUARANTINE) : flushed;
+}
+
+/* Returns 1 if there was such a file, 0 if not, or a negative errno. */
+static int quarantine_rename(struct store *st, const char *from, const char *to)
+{
+	char old[PATH_MAX], new[PATH_MAX];
+
+	if (!rename(store_path(st, from, old), store_path(st, to, new)))
+		return 1;
+	return errno == ENOENT ? 0 : store_error(st, -errno, "rename", from);
+}
+
+/*
+ * The files that are about to go may be all that has the sessions and shows the application. They
+ * must go even if that fails, and the helper then fetches a snapshot.
+ */
+static void quarantine_prepare(struct store *st)
+{
+	struct snapshot s;
+
+	if (store_find_newest(st, &s))
+		return;
+	if (s.has_state || s.durable)
+		store_note_application(st);
+	store_keep_sessions(st, &s, st->group.trim);
+	snapshot_close(&s);
+}
+
+/* The caller has locked the store. */
+static int quarantine_state(struct store *st, enum paxosnl_quarantine what)
+{
+	struct quarantine q = store_quarantine(st);
+	int rc = quarantine_rename(st, "durable", "withdrawn");
+
+	if (rc < 0)
+		return rc;
+	/* Release 0.7 does not end the record, but it has left a position if it ran meanwhile. */
+	if (rc)
+		q.state = 0;
+	if (q.state == what || q.state == PAXOSNL_STATE_DIVERGED)
+		return 0;
+	q.state = what;
+	if (what == PAXOSNL_STATE_DIVERGED) {
+		q.recalls++;
+		rc = quarantine_rename(st, "snapshot", "diverged");
+	}
+	return rc < 0 ? rc : quarantine_write(st, &q);
+}
+
+/* Record that the files of the application with this label are damaged, or have diverged. */
+int store_quarantine_state(struct store *st, enum paxosnl_quarantine what,
+			   const struct label *label)
+{
+	struct snapshot durable;
+	int lock, rc;
+
+	if (nl_mode(st->nl)->served)
+		return remote_durable(st, what == PAXOSNL_STATE_DIVERGED ? PAXOS_ACCESS_DIVERGED :
+									   PAXOS_ACCESS_DAMAGED,
+				      0, label);
+	quarantine_prepare(st);
+	lock = store_lock(st, "lock", LOCK_EX);
+	if (lock < 0)
+		return lock;
+	store_find_durable(st, &durable);
+	rc = durable_check_label(st, &durable, label) ? : quarantine_state(st, what);
+	snapshot_close(&durable);
+	store_unlock(lock);
+	return rc;
+}
+
+/* The application has a usable state again, or begins without one. The store is locked. */
+int store_end_quarantine(struct store *st)
+{
+	struct quarantine q = store_quarantine(st);
+
+	if (!q.state)
+		return 0;
+	q.state = 0;
+	return quarantine_write(st, &q);
+}
+
+/* The first file may be the last copy of a state. Each later one has come from a member. */
+static int quarantine_reject(struct store *st, const struct snapshot *s)
+{
+	struct quarantine q = store_quarantine(st);
+	char path[PATH_MAX];
+	const bool is_first = !q.rejected.count || access(store_path(st, "rejected", path), F_OK);
+	int rc = 0;
+
+	if (is_first)
+		rc = quarantine_rename(st, "snapshot", "rejected");
+	else if (unlink(store_path(st, "snapshot", path)))
+		rc = store_error(st, -errno, "remove", "snapshot");
+	if (rc < 0)
+		return rc;
+	q.recalls++;
+	rejections_add(&q.rejected, s->instance, snapshot_digest(s));
+	return quarantine_write(st, &q);
+}
+
+/* Set the node's snapshot aside if it still is the one with @digest, see snapshot_digest(). */
+int store_reject(struct store *st, uint64_t digest, const struct label *label)
+{
+	struct snapshot s;
+	int lock, rc;
+
+	if (nl_mode(st->nl)->served)
+		return remote_durable(st, PAXOS_ACCESS_REJECT, digest, label);
+	quarantine_prepare(st);
+	lock = store_lock(st, "lock", LOCK_EX);
+	if (lock < 0)
+		return lock;
+	rc = store_find(st, &s);
+	if (!rc && store_check_label(st, &s, label) == -EMEDIUMTYPE)
+		rc = -EMEDIUMTYPE;
+	if (!rc && s.has_state && snapshot_digest(&s) == digest)
+		rc = quarantine_reject(st, &s);
+	snapshot_close(&s);
+	store_unlock(lock);
+	return rc == -ENODATA ? 0 : rc;
+}
+
+/*
+ * The application has a state of @instance. Delete the rejected snapshot if that replaces it.
+ * Returns the instance that the application has yet to reach for that, 0 = none.
+ */
+uint64_t store_end_rejections(struct store *st, uint64_t instance)
+{
+	struct quarantine q = store_quarantine(st);
+	const uint64_t needed = q.rejected.instance;
+	char path[PATH_MAX];
+	int lock, rc;
+
+	if (!q.rejected.count || instance < needed)
+		return needed;
+	lock = store_lock(st, "lock", LOCK_EX);
+	if (lock < 0)
+		return needed;
+	unlink(store_path(st, "rejected", path));
+	q = store_quarantine(st);
+	q.rejected = (struct rejections){ .count = 0 };
+	rc = quarantine_write(st, &q);
+	store_unlock(lock);
+	return rc ? needed : 0;
+}
+
+/*
+ * A program that copies the snapshot reads &quarantine.recalls before it opens the file, and calls
+ * this before the copy counts. An open file shows nothing: a later one may have had its name.
+ */
+int store_check_recall(struct store *st, uint64_t recalls)
+{
+	if (store_quarantine(st).recalls == recalls)
+		return 0;
+	return nl_error(st->nl, -ECANCELED,
+			"the application has found meanwhile that the node's snapshot is bad");
+}
