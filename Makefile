@@ -254,7 +254,7 @@ arm64:
 	@$(call ktap,tests/machines/arm64)
 
 #: make shell-test
-#:                drive make shell through a terminal, and run the scenarios of paxos.rst
+#:                drive make shell as an ordinary user, and run the scenarios of paxos.rst
 .PHONY: shell-test
 shell-test:
 	@scripts/setup shell >&2

@@ -29,13 +29,15 @@ enter() {
 	exec nsenter --net="/run/netns/n$1" --mount="/run/nodes/$1" env -C "$PWD" -- "${@:2}"
 }
 
-# retry COMMAND...: only the last attempt prints its output
+# retry ATTEMPTS COMMAND...: only the last attempt prints its output
 retry() {
-	for _ in {1..100}; do
-		! "$@" >/dev/null 2>&1 || return 0
+	local left
+
+	for ((left = $1; left > 1; left--)); do
+		! "${@:2}" >/dev/null 2>&1 || return 0
 		sleep 0.3
 	done
-	"$@"
+	"${@:2}"
 }
 
 # start_node N: do what systemd would do at a boot
