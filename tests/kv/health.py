@@ -89,6 +89,8 @@ def stall_ends_without_clients_and_probes_append_nothing():
     """The node has no quorum, and loses the Put when it is stopped."""
     with Group() as group:
         server = group[3]
+        wait_for(lambda: all(group[node].metric("paxos_kv_last_agreement_timestamp_seconds")
+                             for node in (1, 2, 3)))
         group.depose(3)
         revision = server.call("Put", key=b"a")["header"]["revision"]
         group.cut(3)

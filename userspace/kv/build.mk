@@ -25,7 +25,7 @@ kv_objects := $(patsubst $(here)%.c,$(build)/obj/%.o,$(wildcard $(here)kv/*.c $(
 kv_tests := $(patsubst $(here)%.c,$(build)/obj/%.o,$(wildcard $(here)tests/kv/*.c))
 
 all: $(build)/paxos-kv
-tests: $(build)/kv_test
+tests: $(build)/kv_test $(build)/kv_audit_test $(build)/kv_damage_test
 install: install-kv
 
 $(kv_generated)/made: $(here)kv/api.proto $(here)kv/log.proto
@@ -52,10 +52,18 @@ $(build)/obj/tests/kv/%.o: $(here)tests/kv/%.c $(kv_generated)/made
 $(build)/paxos-kv: $(kv_objects) $(static)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
 
+kv_store := $(filter $(addprefix $(build)/obj/kv/,store/% util/% proto/% net/json.o),$(kv_objects))
+
 $(build)/kv_test: override LDFLAGS += -Wl,--wrap=account_find,--wrap=madvise
-$(build)/kv_test: $(kv_tests) \
-		$(filter $(addprefix $(build)/obj/kv/,store/% util/% proto/% net/json.o),$(kv_objects))
+$(build)/kv_test: $(filter-out %/audit.o %/damage.o,$(kv_tests)) $(kv_store)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
+
+$(build)/kv_damage_test: override LDFLAGS += -Wl,--wrap=openat64,--wrap=pread64
+$(build)/kv_damage_test: $(filter %/damage.o %/replica.o,$(kv_tests)) $(kv_store)
+	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
+
+$(build)/kv_audit_test: $(filter %/audit.o,$(kv_tests) $(kv_store))
+	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^
 
 .PHONY: install-kv
 install-kv: $(build)/paxos-kv

@@ -316,7 +316,8 @@ static void keep_server_off(const char *path)
 
 static struct store *open_file(const char *path)
 {
-	struct store *s = disk_is_sound(path) ? store_open(disk_open_to_read(path)) : NULL;
+	const bool opens = disk_check(path) == FILE_OPENS;
+	struct store *s = opens ? store_open(disk_open_to_read(path)) : NULL;
 
 	if (!s || !s->state.cluster)
 		die(EXIT_FAILED, "%s is no intact store of paxos-kv", path);
@@ -330,11 +331,16 @@ static void copy_stored_keys(struct import *i, struct store *s)
 	const struct span all = span_of_all();
 	const struct version *v;
 	const struct key *k;
+	struct bytes record;
 
 	for (k = key_first(s, all); k; k = key_next(k, all)) {
 		v = key_at(k, s->state.revision);
-		if (v)
-			import_add_key(i, version_read(s, v));
+		if (!v)
+			continue;
+		record = version_read(s, v);
+		if (disk_is_damaged(s->disk))
+			die(EXIT_FAILED, "the import is not complete: run \"paxos-kv --drop-import\"");
+		import_add_key(i, record);
 	}
 }
 

@@ -12,6 +12,7 @@ struct filling {
 };
 
 static struct answer answer;
+static bool is_misread;	/* it has zeros in place of a damaged record */
 
 void header_add(struct buffer *out, int64_t revision)
 {
@@ -33,7 +34,15 @@ struct answer *answer_begin(void)
 	}
 	answer.visits = 0;
 	answer.allows_gaps = true;
+	is_misread = false;
 	return &answer;
+}
+
+/* Only a job's step or the one answer reads records. A call that has ended sends nothing. */
+void answer_note_misread(void)
+{
+	is_misread = true;
+	job_fail_running(ERR_DAMAGED);
 }
 
 static bool filling_step(struct job *job, struct answer *part, size_t room)
@@ -87,6 +96,8 @@ void answer_send(struct call *call, enum error error)
 		refusal_note(REFUSED_RIGHT, call->conn, NULL);
 		error = ERR_NONE;
 	}
+	if (is_misread)
+		error = ERR_DAMAGED;
 	if (error || answer_is_full(&answer)) {
 		call_fail(call, error ? : ERR_LONG_ANSWER);
 	} else {

@@ -50,8 +50,9 @@ struct queue {
 
 enum { URGENT, SHORT, LONG, QUEUES };
 
+/* One slot is left for the values of scrub.c. */
 static struct queue queues[QUEUES] = {
-	{ TAILQ_HEAD_INITIALIZER(queues[URGENT].commands), PAXOSNL_IN_FLIGHT / 4 },
+	{ TAILQ_HEAD_INITIALIZER(queues[URGENT].commands), PAXOSNL_IN_FLIGHT / 4 - 1 },
 	{ TAILQ_HEAD_INITIALIZER(queues[SHORT].commands), PAXOSNL_IN_FLIGHT / 8 * 5 },
 	{ TAILQ_HEAD_INITIALIZER(queues[LONG].commands), PAXOSNL_IN_FLIGHT / 8 },
 };

@@ -80,6 +80,11 @@ static bool step_defragment(struct waiter *w)
 	const int lack = disk_lack(server.store->disk);
 	const char *failure = lack ? strerror(lack) : NULL;
 
+	/* The copy would lose the records that a damaged page hides. */
+	if (!w->round && disk_is_damaged(server.store->disk)) {
+		call_fail(w->call, ERR_DAMAGED);
+		return true;
+	}
 	if (!lack && !w->round && is_purged(w->purges))
 		w->round = files_want_pack();
 	if (w->call->ended && !w->round) {
@@ -104,7 +109,8 @@ void defragment_step(void)
 
 	if (abandoned.waits && server.store && is_purged(abandoned.purges)) {
 		abandoned.waits = false;
-		files_want_pack();
+		if (!disk_is_damaged(server.store->disk))
+			files_want_pack();
 	}
 	server.awaits_purge = false;
 	for (w = LIST_FIRST(&waiters); w; w = later) {

@@ -23,22 +23,25 @@
 enum { STORE, NEW, LOADED, PACKED, OLD, DIRECTORY, FILES };
 
 static const struct store_hooks hooks = {
-	watches_changed, watches_end, expiry_renewed, expiry_revoked,
+	watches_changed, watches_end, expiry_renewed, expiry_revoked, answer_note_misread,
 };
 
 static char *paths[FILES];
 static int directory = -1;
 static struct position committed;	/* instance 0 = the store is in NEW */
 static bool keep;			/* STORE may have keys that its successor lacks */
+static bool is_repairing;		/* STORE is damaged; atomic */
 static struct stat own;			/* the file that was last opened or installed as STORE */
 static enum presence presence;
 static int open_lack;			/* why there is no store of this log, 0 = there is one */
 
-/* Defragment. A commit's thread uses @copy and reads @stage, which change only between commits. */
+/* Defragment. A commit's thread uses @copy and reads @stage and @repairs, between commits. */
 static struct {
 	enum { RESTING, COPYING, FREEING } stage;
 	struct pack copy;
 	uint64_t wanted, ended;	/* numbers of rounds */
+	uint64_t repair;	/* the last round that was wanted for damage */
+	bool repairs;		/* it is the present one */
 	int failure;		/* of the last round */
 } packing;
 
@@ -48,6 +51,7 @@ struct reading {
 	struct position at;
 	struct store *store;	/* NULL = the source is not valid */
 	int lack;		/* or, unless this is 0, there is no room */
+	bool is_invalid;	/* the source is proved damaged */
 };
 
 static char *directory_path(void)
@@ -154,6 +158,23 @@ void files_start_anew(void)
 	keep = true;
 }
 
+bool files_are_repairing(void)
+{
+	return __atomic_load_n(&is_repairing, __ATOMIC_RELAXED);
+}
+
+static void rebuild(bool is_damaged)
+{
+	say("rebuilding %s from the log or from a member", paths[STORE]);
+	__atomic_store_n(&is_repairing, is_damaged, __ATOMIC_RELAXED);
+	files_start_anew();
+}
+
+void files_give_up_damaged(void)
+{
+	rebuild(true);
+}
+
 /* Reading takes seconds for each GiB. Returns false if it has given no store. */
 static bool take_store_from(void *(*read)(void *reading), struct reading *r)
 {
@@ -192,18 +213,25 @@ static void *read_file(void *reading)
 		r->store = store_open(d);
 	else
 		r->lack = errno;
+	r->is_invalid = d && !r->store;
 	return NULL;
 }
 
-static void *read_sound_file(void *reading)
+static void *check_and_read_file(void *reading)
 {
-	return disk_is_sound(paths[STORE]) ? read_file(reading) : NULL;
+	const enum file_state state = disk_check(paths[STORE]);
+	struct reading *r = reading;
+
+	r->is_invalid = state == FILE_DAMAGED;
+	return state == FILE_OPENS ? read_file(r) : NULL;
 }
 
 void files_rewind(void)
 {
-	if (!take_store_from(read_file, &(struct reading){ 0 }))
-		files_start_anew();
+	struct reading r = { 0 };
+
+	if (!take_store_from(read_file, &r))
+		rebuild(r.is_invalid);
 }
 
 static void close_directory(void)
@@ -213,6 +241,7 @@ static void close_directory(void)
 	if (directory >= 0)
 		close(directory);
 	directory = -1;
+	marks_set_directory(directory);
 	for (i = 0; i < FILES; i++) {
 		free(paths[i]);
 		paths[i] = NULL;
@@ -241,6 +270,7 @@ static void open_directory(void)
 		die(EXIT_FAILED, "cannot lock %s: %s", path,
 		    errno == EWOULDBLOCK ? "another paxos-kv uses it" : strerror(errno));
 	load_set_directory(directory, path);
+	marks_set_directory(directory);
 	unlink(paths[LOADED]);
 	unlink(paths[PACKED]);
 }
@@ -256,13 +286,11 @@ static void open_store(void)
 	unlink(paths[NEW]);
 	if (stat(paths[STORE], &own) && errno == ENOENT)
 		return files_start_anew();
-	if (take_store_from(read_sound_file, &r))
+	if (take_store_from(check_and_read_file, &r))
 		return;
 	open_lack = r.lack;
-	if (open_lack)
-		return;
-	say("rebuilding %s from the log or from a member", paths[STORE]);
-	files_start_anew();
+	if (!open_lack)
+		rebuild(r.is_invalid);
 }
 
 bool files_open(void)
@@ -351,43 +379,66 @@ void files_check(void)
 	}
 }
 
+bool files_are_quarantined(void)
+{
+	return server.is_outvoted || disk_is_damaged(server.store->disk);
+}
+
+enum paxosnl_status files_quarantine(void)
+{
+	return paxosnl_log_quarantine(server.log, server.is_outvoted ? PAXOSNL_STATE_DIVERGED :
+								       PAXOSNL_STATE_DAMAGED);
+}
+
 /* E17: only a file that the next start would open has a position. */
 enum paxosnl_status files_report(void)
 {
 	files_check();
 	paxosnl_log_alive(server.log);
+	if (files_are_quarantined())
+		return files_quarantine();
 	if (files_presence() != FILE_PRESENT)
 		return paxosnl_log_withdraw(server.log);
 	return paxosnl_log_durable(server.log, files_position().instance);
 }
 
-static void move_aside(void)
+static void move_aside(bool is_damaged)
 {
 	char *path = text_of("%s", paths[OLD]);
 	unsigned int number;
+	bool is_kept;
 
 	for (number = 2; !access(path, F_OK); number++) {
 		free(path);
 		path = text_of("%s.%u", paths[OLD], number);
 	}
-	if (!rename(paths[STORE], path))
+	is_kept = !rename(paths[STORE], path);
+	if (is_kept)
 		say("the earlier file is kept as %s", path);
 	else if (errno != ENOENT)
 		die(EXIT_FAILED, "cannot rename %s: %m", paths[STORE]);
+	if (is_damaged)
+		marks_note_repair(is_kept ? path : NULL);
 	free(path);
 }
 
 /* After a crash between the two renames, the store is missing and is built again. */
 static void install(const char *path)
 {
+	const bool is_copy = path == paths[PACKED];
+	const bool repairs = is_copy ? packing.repairs : files_are_repairing();
+
 	if (!directory_is_own())
 		die(EXIT_FAILED, "cannot rename %s: its directory is deleted or replaced", path);
-	if (keep || presence_of(paths[STORE], &own) == FILE_REPLACED)
-		move_aside();
+	if (keep || repairs || presence_of(paths[STORE], &own) == FILE_REPLACED)
+		move_aside(repairs);
 	keep = false;
 	if (stat(path, &own) || rename(path, paths[STORE]))
 		die(EXIT_FAILED, "cannot rename %s to %s: %m", path, paths[STORE]);
 	flush_directory(directory);
+	__atomic_store_n(&is_repairing, false, __ATOMIC_RELAXED);
+	if (!is_copy)
+		marks_clear_outvoted();
 }
 
 bool files_write(void)
@@ -403,6 +454,14 @@ uint64_t files_want_pack(void)
 {
 	packing.wanted = packing.ended + 1 + (packing.stage != RESTING);
 	return packing.wanted;
+}
+
+/* The page cache has just passed a scrub, so the file of an earlier repair has nothing to add. */
+void files_rewrite_damaged(void)
+{
+	say("writing %s anew, because the page cache has all its records", paths[STORE]);
+	marks_delete_damaged();
+	packing.repair = files_want_pack();
 }
 
 bool files_have_packed(uint64_t round, const char **failure)
@@ -441,6 +500,7 @@ static void settle_pack(void)
 
 	if (packing.stage == RESTING && files_are_packing()) {
 		packing.copy = (struct pack){ paths[PACKED] };
+		packing.repairs = packing.repair == packing.ended + 1;
 		packing.stage = COPYING;
 	} else if (packing.stage == COPYING && packing.copy.complete) {
 		disk_swap(server.store->disk, &packing.copy);
@@ -519,12 +579,20 @@ static const char *build_loaded(struct reading *r)
 	why = disk_load(d, r->snapshot);
 	if (why) {
 		r->lack = disk_lack(d);
+		r->is_invalid = why == disk_invalid_snapshot;
 		disk_close(d);
 		return why;
 	}
 	r->store = store_open(d);
-	if (!r->store)
-		return "its records are not valid";
+	if (!r->store && errno == EIO)
+		return "the new file is damaged";
+	if (r->store && r->store->lacks_lease) {
+		store_close(r->store);
+		r->store = NULL;
+	}
+	r->is_invalid = !r->store;
+	if (r->is_invalid)
+		return disk_invalid_snapshot;
 	disk_watch(d, NULL);
 	store_seal(r->store, r->at);
 	if (disk_write(d))
@@ -547,20 +615,24 @@ static void *read_snapshot(void *reading)
 		unlink(paths[LOADED]);
 		return NULL;
 	}
-	keep |= is_lost_by(r->store);
+	keep |= is_lost_by(r->store) || server.is_outvoted;
+	if (disk_is_damaged(server.store->disk))
+		__atomic_store_n(&is_repairing, true, __ATOMIC_RELAXED);
 	unlink(paths[NEW]);
 	keep |= disk_is_overwritten(server.store->disk);
 	install(paths[LOADED]);
 	return NULL;
 }
 
-bool files_load(FILE *snapshot, struct position at)
+enum load_result files_load(FILE *snapshot, struct position at)
 {
+	struct reading r = { snapshot, at };
+
 	if (!directory_is_own())
 		die(EXIT_FAILED, "cannot load a snapshot: %s is deleted or replaced",
 		    paths[DIRECTORY]);
-	if (!take_store_from(read_snapshot, &(struct reading){ snapshot, at }))
-		return false;
+	if (!take_store_from(read_snapshot, &r))
+		return r.is_invalid ? LOAD_INVALID : LOAD_FAILED;
 	files_settle(at);
-	return true;
+	return LOAD_DONE;
 }

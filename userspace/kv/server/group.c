@@ -5,6 +5,7 @@
 #include <limits.h>
 
 #include "server.h"
+#include "store/audit.h"
 
 #define COMMIT_INTERVAL	SECOND
 #define COMMIT_BYTES	(16 * MIB)
@@ -101,6 +102,9 @@ static int apply(const struct paxosnl_entry *entry, void *data)
 	if (paxosnl_log_recovery(server.log, &value.recovery))
 		return -1;
 	error = store_apply(server.store, &value, command_answer(command));
+	/* group_step() gives the store up. A failure here would count against the entry. */
+	if (error == ERR_DAMAGED)
+		return 0;
 	position = log_position();
 	if (term_cluster != server.store->state.cluster)
 		read_info();
@@ -110,6 +114,8 @@ static int apply(const struct paxosnl_entry *entry, void *data)
 		command_applied(command, error);
 	if (server.store->state.compacted != compacted && (room_shortage() || files_lack()))
 		store_add_stop(server.store, position);
+	if (error == ERR_MALFORMED && value_is_audit(value.bytes))
+		scrub_apply(entry->instance, value.bytes);
 	return 0;
 }
 
@@ -117,6 +123,8 @@ static int freeze(int fd, void *data)
 {
 	(void)fd;
 	(void)data;
+	if (files_are_quarantined())
+		return -1;
 	frozen = store_freeze(server.store);
 	if (!frozen) {
 		commit_end();
@@ -136,23 +144,29 @@ static int load(FILE *file, void *data)
 {
 	const off_t size = fseeko(file, 0, SEEK_END) ? 0 : ftello(file);
 	const Kv__State old = server.store->state, *new;
-	bool loaded;
+	const bool was_spoiled = server.store->is_spoiled;
+	enum load_result result;
 
 	(void)data;
 	rewind(file);
+	scrub_stop();
 	commit_end();
 	if (!load_begin((uint64_t)size))
 		return -ENOSPC;
-	loaded = files_load(file, log_position());
+	result = files_load(file, log_position());
 	if (!load_end())
 		return -ENOSPC;
-	if (!loaded)
+	if (result == LOAD_INVALID)
+		paxosnl_log_quarantine(server.log, PAXOSNL_SNAPSHOT_DAMAGED);
+	if (result != LOAD_DONE)
 		return -1;
 	position = log_position();
+	scrub_begin();
 	files_report();
 	say("loaded the snapshot of instance %" PRIu64, position.instance);
 	new = &server.store->state;
-	if (new->cluster == old.cluster && new->imported == old.imported && !new->importing)
+	if (new->cluster == old.cluster && new->imported == old.imported && !new->importing &&
+	    !was_spoiled)
 		watches_resume(old.revision);
 	else
 		watches_end();
@@ -180,13 +194,15 @@ static enum paxosnl_status open_handle(void)
 
 static bool open_store(void)
 {
-	const bool had_store = server.store;
+	const uint64_t serial = server.store ? server.store->serial : 0;
 
 	report_health("the server opens its store", false);
 	if (!files_open())
 		return false;
-	if (!had_store)
+	if (server.store->serial != serial) {
 		position = files_position();
+		scrub_begin();
+	}
 	return true;
 }
 
@@ -223,11 +239,13 @@ static enum paxosnl_status attach(void)
 
 static void detach(void)
 {
+	scrub_detach();
 	commit_end();
 	paxosnl_log_close(server.log);
 	server.log = NULL;
 	server.info.leader = 0;
 	server.caught_up = false;
+	server.is_current = false;
 	server.serving = false;
 	server.paused = false;
 	announced = false;
@@ -268,6 +286,7 @@ void group_close(void)
 {
 	if (!server.log)
 		return;
+	scrub_stop();
 	commit_now(position);
 	watch_file();
 	if (files_presence() != FILE_PRESENT && paxosnl_log_save(server.log))
@@ -293,6 +312,23 @@ static void drop_stale_store(void)
 	else
 		files_start_anew();
 	position = files_position();
+	scrub_begin();
+}
+
+/* E19, E20: the file stays until a new store has taken its place. */
+static void drop_damaged_store(void)
+{
+	if (server.store->is_spoiled)
+		say("%s: an entry needs a damaged record, so the server stops applying the log",
+		    server.options.group);
+	else
+		marks_delete_damaged();
+	detach();
+	watches_end();
+	files_give_up_damaged();
+	position = files_position();
+	scrub_begin();
+	reopen_at = server.now;
 }
 
 /* A failed "load" has left the store as it was. So only a store of another log is given up. */
@@ -300,6 +336,9 @@ static void run_failed(enum paxosnl_status status, int error)
 {
 	if (error == EMEDIUMTYPE)
 		note_failure(status, error);
+	/* A save has met damage, which the next tick reports. */
+	if (error == ECANCELED && files_are_quarantined())
+		return;
 	group_complain(paxosnl_log_error(server.log));
 	if (error == ESTALE) {
 		detach();
@@ -361,7 +400,8 @@ static void decide_serving(void)
 	if ((!complete || !store_server(server.store, server.info.node)) &&
 	    announcing != ERRAND_BUSY)
 		announce();
-	server.serving = complete && server.term;
+	server.is_current = complete && server.term;
+	server.serving = server.is_current && !server.is_outvoted;
 	if (!server.serving || was_serving)
 		return;
 	say("serving %s at revision %" PRId64, server.options.group, state->revision);
@@ -410,7 +450,9 @@ void group_step(void)
 		return;
 	readable = false;
 	status = paxosnl_log_run(server.log, 0);
-	if (status)
+	if (server.store->is_spoiled || scrub_wants_rebuild())
+		drop_damaged_store();
+	else if (status)
 		run_failed(status, errno);
 	else
 		position = log_position();
@@ -474,6 +516,7 @@ void group_tick(void)
 		group_complain(paxosnl_log_stalled(server.log));
 	report_alarm();
 	room_tick();
+	scrub_tick();
 	report_health(group_trouble(), false);
 	if (server.caught_up)
 		retire_removed();
@@ -495,6 +538,8 @@ const char *group_trouble(void)
 		return "the server is loading its store";
 	if (waiting)
 		return files_lack();
+	if (server.is_outvoted)
+		return error_text(ERR_OUTVOTED);
 	if (stalled)
 		return stalled;
 	if (server.paused)

@@ -12,6 +12,7 @@
 
 static const struct task_clocks clocks = { clock_now, clock_cpu };
 static struct answer part = { .is_late = turn_is_over };
+static struct job *running;
 static size_t owed;	/* visits that this turn must spend on events */
 
 static void run_step(struct task *task);
@@ -49,6 +50,15 @@ void job_end(struct call *call)
 	job->free(job);
 }
 
+void job_fail_running(enum error error)
+{
+	if (!running)
+		return;
+	/* E8: a client of JSON may not read the error of a stream. */
+	running->call->closes |= running->call->is_stream && running->call->encoding == AS_JSON;
+	call_fail(running->call, error);
+}
+
 void job_expect(struct job *job, uint64_t bytes)
 {
 	job->is_bulk = bytes && disk_is_bulk(server.store->disk, bytes);
@@ -84,7 +94,9 @@ static bool call_step(struct job *job, size_t room)
 	bool goes_on;
 
 	read_ahead(job->reads_ahead);
+	running = job;
 	goes_on = job->step(job, &part, room);
+	running = NULL;
 	read_ahead(false);
 	if (watches_faults && job->is_bulk)
 		job->reads_ahead = page_faults() > faults;

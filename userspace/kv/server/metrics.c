@@ -177,6 +177,27 @@ static void add_store(struct buffer *b, const struct store *s)
 	gauge(b, "paxos_kv_alarms", (int64_t)s->n_alarms, "Active alarms.");
 }
 
+static void add_scrubs(struct buffer *b)
+{
+	const struct server_counts *c = &server.counts;
+
+	counter(b, "paxos_kv_scrubs_total", c->scrubs, "Scrubs of the store that have ended.");
+	gauge(b, "paxos_kv_last_scrub_timestamp_seconds", c->scrubbed_at / (int64_t)SECOND,
+	      "The end of the last scrub, or 0.");
+	gauge(b, "paxos_kv_last_agreement_timestamp_seconds", c->agreed_at / (int64_t)SECOND,
+	      "When the other servers last had the same store, or 0.");
+	gauge(b, "paxos_kv_replicas_differing", (int64_t)c->differing,
+	      "Other servers whose store differs from this one.");
+	gauge(b, "paxos_kv_store_outvoted", server.is_outvoted,
+	      "1 if a majority of the voters has another store.");
+	gauge(b, "paxos_kv_store_damaged", scrub_finds_damage(),
+	      "1 while the store's file is damaged.");
+	gauge(b, "paxos_kv_store_repaired", !!scrub_name_repaired(),
+	      "1 after a repair, until the damaged file is deleted.");
+	counter(b, "paxos_kv_store_repairs_total", marks_count_repairs(),
+		"Damaged files that were replaced.");
+}
+
 static void add_certificate(struct buffer *b)
 {
 	time_t begins, ends;
@@ -230,6 +251,7 @@ void metrics_serve(struct call *call)
 	add_calls(&b);
 	if (server.serving)
 		add_store(&b, server.store);
+	add_scrubs(&b);
 	add_certificate(&b);
 	add_memory(&b);
 	add_descriptors(&b);

@@ -55,6 +55,8 @@ static void send_health(struct call *call, const char *failure)
 		reason = "RAFT NO LEADER";
 	if (!reason && stall_is_seen() && !has_parameter(call, "serializable", "true"))
 		reason = STALLED;
+	if (!reason && scrub_finds_damage() && !has_parameter(call, "serializable", "true"))
+		reason = DAMAGED_FILE;
 	if (!reason && certificate_validity() == CERTIFICATE_INVALID &&
 	    !has_parameter(call, "exclude", "CERTIFICATE"))
 		reason = "ALARM CERTIFICATE: it has expired, or is not valid yet";

@@ -122,7 +122,7 @@ void status_serve(struct call *call, const void *request)
 {
 	Kv__StatusResponse status = KV__STATUS_RESPONSE__INIT;
 	const struct store *s = server.store;
-	char *errors[ALARMS_MAX + 2];
+	char *errors[ALARMS_MAX + 3];
 	size_t i, n = 0;
 
 	(void)request;
@@ -139,6 +139,8 @@ void status_serve(struct call *call, const void *request)
 		errors[n++] = text_of("%s", error_text(ERR_NO_LEADER));
 	if (files_lack() || group_trouble())
 		errors[n++] = text_of("%s", files_lack() ? : group_trouble());
+	if (scrub_finds_damage())
+		errors[n++] = text_of("%s", DAMAGED_FILE);
 	for (i = 0; i < s->n_alarms; i++)
 		errors[n++] = alarm_text(&s->alarms[i]);
 	status.errors = errors;

@@ -11,6 +11,7 @@
 enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, STALL, CORRUPT, FULL, SHORT_OF_ROOM,
 	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, OUT_OF_DATE, NEAR_EXPIRY,
+	DAMAGED, REBUILDING, OUTVOTED, DIFFERENT, REPAIRED, UNCOMPARED,
 };
 
 static const struct {
@@ -41,6 +42,27 @@ static const struct {
 	[NEAR_EXPIRY] = { PAXOSNL_HEALTH_WARNING, "has ", RENEW },
 	[CORRUPT] = { PAXOSNL_HEALTH_FAULT, "has the alarm CORRUPT",
 		"compare the servers with \"etcdctl endpoint hashkv --cluster\"; if one differs from a majority that agrees, stop that server, move its store.mdb and its node's file \"snapshot\" away, and start it; then run \"etcdctl alarm disarm\""
+	},
+	[DAMAGED] = { PAXOSNL_HEALTH_FAULT, "has a damaged store.mdb in ",
+		"do not restart the server: it repairs the file when another server's copy has passed a scrub; if this lasts, start the other servers, or see \"A damaged store\" in paxos-kv(8)"
+	},
+	[REBUILDING] = { PAXOSNL_HEALTH_FAULT,
+		"does not serve until an intact copy has replaced the damaged store.mdb in ",
+		"wait; if this lasts, start the other servers, or see \"A damaged store\" in paxos-kv(8)"
+	},
+	[OUTVOTED] = { PAXOSNL_HEALTH_FAULT,
+		"does not serve, because a majority of the voters has another store than that in ",
+		"if the majority is right, stop this server, move its store.mdb away, and start it; the journal stays; otherwise see \"Stores that differ\" in paxos-kv(8)"
+	},
+	[DIFFERENT] = { PAXOSNL_HEALTH_FAULT, "has another store than ",
+		"follow the remedy on the host whose server is outvoted; if none is, see \"Stores that differ\" in paxos-kv(8)"
+	},
+	[REPAIRED] = { PAXOSNL_HEALTH_WARNING, "has repaired its store, and keeps the damaged file ",
+		"check that disk, which is probably failing; then delete that file"
+	},
+	[UNCOMPARED] = { PAXOSNL_HEALTH_WARNING,
+		"has had no agreement with the other servers for three scrub intervals",
+		"start them, and upgrade those before 0.8; then run \"paxosctl group scrub\""
 	},
 	[FULL] = { PAXOSNL_HEALTH_ALARM, "has the alarm NOSPACE, and takes no Puts",
 		"run \"paxos-kv --set quota=SIZE\", or delete keys and compact; then run \"etcdctl alarm disarm\""
@@ -76,10 +98,21 @@ static enum state state_of_certificate(void)
 	return validity == CERTIFICATE_INVALID ? OUT_OF_DATE : NEAR_EXPIRY;
 }
 
+static enum state state_of_scrub(void)
+{
+	if (scrub_name_repaired())
+		return REPAIRED;
+	return scrub_is_overdue() ? UNCOMPARED : WORKS;
+}
+
 static enum state state_of(const char *trouble)
 {
 	if (trouble && load_shortage())
 		return NO_ROOM_TO_LOAD;
+	if (server.is_outvoted)
+		return OUTVOTED;
+	if (scrub_finds_damage() && !files_lack())
+		return files_are_repairing() ? REBUILDING : DAMAGED;
 	if (files_presence() != FILE_PRESENT)
 		return files_presence() == FILE_DELETED ? DELETED : REPLACED;
 	if (files_lack())
@@ -90,13 +123,23 @@ static enum state state_of(const char *trouble)
 		return LEADERLESS;
 	if (stall_is_seen())
 		return STALL;
+	if (server.counts.differing)
+		return DIFFERENT;
 	if (has_alarm(KV__ALARM__TYPE__CORRUPT))
 		return CORRUPT;
 	if (has_alarm(KV__ALARM__TYPE__NOSPACE))
 		return FULL;
 	if (state_of_certificate() == OUT_OF_DATE)
 		return OUT_OF_DATE;
-	return state_of_room() ? : state_of_certificate();
+	return state_of_room() ? : state_of_certificate() ? : state_of_scrub();
+}
+
+static const char *path_of_repaired(void)
+{
+	static char path[PAXOSNL_REPORT_MAX];
+
+	snprintf(path, sizeof(path), "%s/%s", files_directory_path(), scrub_name_repaired());
+	return path;
 }
 
 static const char *detail_of(enum state state, const char *trouble)
@@ -110,7 +153,14 @@ static const char *detail_of(enum state state, const char *trouble)
 		return room_shortage();
 	case DELETED:
 	case REPLACED:
+	case DAMAGED:
+	case REBUILDING:
+	case OUTVOTED:
 		return files_directory_path();
+	case DIFFERENT:
+		return scrub_name_differing();
+	case REPAIRED:
+		return path_of_repaired();
 	case NO_ROOM_TO_LOAD:
 		return load_shortage();
 	case NO_ROOM_TO_REBUILD:
@@ -137,6 +187,8 @@ void report_health(const char *trouble, bool only_news)
 		 detail_of(state, trouble) ? : "");
 	/* A handle has one report, and these states may last for weeks. */
 	also = state == state_of_certificate() ? state_of_room() : state_of_certificate();
+	if (also == WORKS && state != REPAIRED && scrub_name_repaired())
+		also = REPAIRED;
 	if (also != WORKS)
 		snprintf(text + strlen(text), sizeof(text) - strlen(text), "; it also %s%s",
 			 reports[also].text, detail_of(also, trouble) ? : "");

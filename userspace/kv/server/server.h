@@ -20,6 +20,7 @@
 #define LOAD_TURN	(SECOND / 100)	/* between two turns while a store is read */
 #define REQUEST_TIME	(7 * SECOND)	/* for which a request waits for the group */
 #define LEADERLESS_TIME	(3 * SECOND)	/* without a barrier, the leader counts as lost */
+#define DAMAGED_FILE	"the store's file is damaged"
 #define STALLED		"the log takes no entries, so writes time out"
 
 struct server_options {
@@ -40,6 +41,9 @@ struct server_counts {
 	uint64_t received;	/* bytes */
 	struct histogram commits;
 	uint64_t purges;	/* commits that have ended a pass over the dead records */
+	uint64_t scrubs;
+	uint64_t differing;	/* other servers whose stores differ */
+	int64_t scrubbed_at, agreed_at;	/* see clock_real(), 0 = never */
 };
 
 struct server {
@@ -50,6 +54,8 @@ struct server {
 	uint64_t term;
 	uint64_t now;			/* at the end of the last wait */
 	bool caught_up;			/* a barrier has shown that the store is of this log */
+	bool is_current;		/* and the store has this server, and the last recovery */
+	bool is_outvoted;		/* a majority of the voters has another store (E21) */
 	bool serving;			/* reads may see the store */
 	bool paused;			/* too many changes are not flushed */
 	bool loading;			/* this turn is one of @meanwhile */
@@ -93,6 +99,33 @@ const char *group_trouble(void);
 bool has_alarm(Kv__Alarm__Type type);
 /* @trouble is that of group_trouble(); @only_news ignores a change of its text */
 void report_health(const char *trouble, bool only_news);
+
+/* scrub.c */
+/* The server has another store, and scrub_stop() has preceded that. */
+void scrub_begin(void);
+/* Takes an entry for which value_is_audit(), after the store. */
+void scrub_apply(uint64_t instance, struct bytes value);
+void scrub_tick(void);
+void scrub_stop(void);
+/* Like scrub_stop(), before the handle is closed. */
+void scrub_detach(void);
+/* The store is damaged, another copy has passed its scrub, and it is this server's turn. */
+bool scrub_wants_rebuild(void);
+/* The file is damaged, and no other has taken its place yet. */
+bool scrub_finds_damage(void);
+/* These return NULL if there are no differing nodes, and no file that a repair has replaced. */
+const char *scrub_name_differing(void);
+const char *scrub_name_repaired(void);
+bool scrub_is_overdue(void);
+
+/* scrubber.c */
+void scrubber_start(struct frozen *f);
+/* Makes the thread rest for most of the time. */
+void scrubber_yield(bool yields);
+void scrubber_cancel(void);
+uint64_t scrubber_progress(void);
+/* Returns true once, when the thread has ended. */
+bool scrubber_collect(bool waits, struct scrub_result *outcome);
 
 /* stall.c */
 /* Commands have waited in vain, and the log has not moved since. */
@@ -143,7 +176,18 @@ bool files_have_packed(uint64_t round, const char **failure);
 void files_rewind(void);
 /* Goes on with an empty store. The old file stays until the new one has its first commit. */
 void files_start_anew(void);
-bool files_load(FILE *snapshot, struct position at);
+/* Likewise, because the file is damaged. */
+void files_give_up_damaged(void);
+/* Replaces the file by a copy of what the page cache has. */
+void files_rewrite_damaged(void);
+/* The server has given up a damaged file, and its new store has had no commit yet. */
+bool files_are_repairing(void);
+/* The store is damaged or outvoted, so it has no position and is not saved. */
+bool files_are_quarantined(void);
+enum paxosnl_status files_quarantine(void);
+/* LOAD_INVALID: no intact store can have given this snapshot. */
+enum load_result { LOAD_DONE, LOAD_FAILED, LOAD_INVALID };
+enum load_result files_load(FILE *snapshot, struct position at);
 const char *files_directory_path(void);
 /* The store's file, as the next start would find it. */
 enum presence { FILE_PRESENT, FILE_DELETED, FILE_REPLACED };
@@ -154,6 +198,19 @@ enum paxosnl_status files_report(void);
 void files_refuse_overwritten(void);
 /* Like files_check(), but waits for the new file. */
 void files_rescue(void);
+
+/* marks.c */
+void marks_set_directory(int fd);
+bool marks_say_outvoted(void);
+/* Returns false if the mark cannot be written. */
+bool marks_set_outvoted(void);
+/* These two are for any thread. @kept is the new path of the damaged file, NULL = it is gone. */
+void marks_clear_outvoted(void);
+void marks_note_repair(const char *kept);
+uint64_t marks_count_repairs(void);
+/* Returns the name of the last damaged file, or NULL if the operator has deleted it. */
+const char *marks_find_damaged(void);
+void marks_delete_damaged(void);
 
 /* load.c; both ends return false if the new store has no room */
 void load_set_directory(int fd, const char *path);
@@ -250,6 +307,8 @@ void header_add(struct buffer *out, int64_t revision);
 /* There is one answer at a time. */
 struct answer *answer_begin(void);
 void answer_send(struct call *call, enum error error);
+/* For &store_hooks.misread. */
+void answer_note_misread(void);
 void page_text(struct call *call, unsigned int status, const char *text);
 void page_refuse(struct call *call, enum error error);
 /* For read_add(). */
@@ -386,6 +445,8 @@ struct job {
 void job_wake(struct job *job);
 void job_resume(struct call *call);
 void job_end(struct call *call);
+/* Ends the call of the job whose step is running, if there is one. */
+void job_fail_running(enum error error);
 /* The job will read so many bytes of the store. */
 void job_expect(struct job *job, uint64_t bytes);
 /* Makes this turn of the loop spend so much on events, however long that takes. */

@@ -164,14 +164,16 @@ static enum error apply_entry(struct store *s, const uint8_t *head, struct bytes
 	if (error == ERR_DENIED && e->is_case == KV__ENTRY__IS_RENEW && a)
 		wire_int(&a->bytes, F_LEASE_ID, e->renew->id);
 	if (!error) {
+		s->needs_damaged = false;
 		error = run_entry(s, e, node, a);
 		if (error == ERR_NO_SPACE && !s->state.importing)
 			raise_no_space(s, node);
 		history_end_revision(s);
 		history_bound(s);
+		s->is_spoiled = s->needs_damaged;
 	}
 	arena_free(&arena);
-	return error;
+	return s->is_spoiled ? ERR_DAMAGED : error;
 }
 
 enum error store_apply(struct store *s, const struct log_value *value, struct answer *a)
@@ -181,6 +183,8 @@ enum error store_apply(struct store *s, const struct log_value *value, struct an
 	enum error error;
 	struct bytes body;
 
+	if (s->is_spoiled)
+		return ERR_DAMAGED;
 	s->instance = value->instance;
 	if (value->recovery != s->state.recovery)
 		pass_recovery(s, value->recovery, value->bytes);

@@ -5,31 +5,18 @@
  */
 #include <errno.h>
 #include <fcntl.h>
-#include <lmdb.h>
-#include <signal.h>
-#include <sodium.h>
-#include <spawn.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/time.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include "dead.h"
-#include "head.h"
+#include "file.h"
+#include "guard.h"
 #include "lack.h"
-#include "layers.h"
-#include "pack.h"
-#include "plan.h"
 
 #define FILE_VERSION	3	/* the highest; a file has the format of its state */
-/* In each format, so that an earlier release reads on to the state, and ends there. */
-#define SNAPSHOT_MAGIC	"paxos-kv\0\0\0\1"	/* the last four bytes are the version */
-#define MAGIC_SIZE	(sizeof(SNAPSHOT_MAGIC) - 1)
-#define SUM_SIZE	8
-#define POSITION_SIZE	28
 #define LINEAGE_SIZE	16
 #define LOAD_STEP	(8 * MIB)	/* LMDB keeps the memory of its largest transaction */
 #define PURGE_STEP	(4 * MIB)	/* of pages from which a commit deletes dead records */
@@ -38,48 +25,9 @@
 #define STOP_GAP	(16 * KIB)	/* of edits before a stop, for each earlier stop */
 /* In the version of a file. Releases before 0.5 would count dead records, and refuse this bit. */
 #define MARK_DEAD	0x80000000U
-#define RECORD_MAX	(4 * MIB)
 #define BULK_BYTES	(8 * MIB)	/* a bulk reader needs so much, or this part of the file */
 #define BULK_SHARE	32
 #define BURST_MIN	MIB
-#define CHECK_SECONDS	600	/* of CPU time; a damaged file can make LMDB loop */
-#define CHECK_NAME	"paxos-kv: check"	/* argv[0] of the child that checks a file */
-
-/* How the check of a file ends. A crash counts as CHECK_DAMAGED; other statuses tell nothing. */
-enum { CHECK_SOUND, CHECK_DAMAGED = 10 };
-
-enum purpose { TO_WRITE, TO_READ, TO_CHECK };
-
-struct disk {
-	const char *path;	/* for messages; it belongs to the caller */
-	MDB_env *env;
-	MDB_env *broken;	/* an earlier one for this file, which a snapshot may be reading */
-	MDB_dbi dbi;
-	MDB_txn *txn;		/* reads the last commit that has settled */
-	MDB_cursor *cursor;
-	struct layers edits;	/* since that commit */
-	struct layers sealed;	/* the oldest of @edits, which lead to @goal */
-	struct stop goal;
-	bool is_narrowed;	/* @goal lacks some of the edits before the seal */
-	int write_lack;		/* of the last write, 0 = it had room */
-	struct plan plan;
-	struct dead dead;
-	bool leaves_dead;	/* the sealed commit does not delete all dead records */
-	bool is_marked;		/* the same for the last settled one */
-	uint64_t total;		/* sum of the checksums in the file */
-	bool checking;		/* this is the child of disk_is_sound() */
-	disk_watcher watcher;
-	struct ahead ahead;
-	bool reads_ahead;
-	uint64_t burst;		/* bytes from the file since disk_read_ahead() */
-};
-
-struct frozen {
-	struct disk *disk;
-	MDB_txn *txn;
-	struct layers edits;
-	struct buffer dead;	/* places, which a walk consumes */
-};
 
 /* A write transaction, which stays in the thread that has begun it. */
 struct writing {
@@ -93,8 +41,7 @@ struct writing {
 	int lack;		/* 0 = each write has had room */
 };
 
-static const struct label position_label = { { LABEL_POSITION }, 1 };
-static const struct label lineage_label = { { LABEL_LINEAGE }, 1 };
+static pthread_mutex_t damage_mutex = PTHREAD_MUTEX_INITIALIZER;
 
 struct label label_of(enum label_kind kind, uint64_t major, uint32_t minor)
 {
@@ -115,56 +62,57 @@ uint32_t label_minor(const struct label *label)
 	return (uint32_t)number_get(label->bytes + 9, 4);
 }
 
-static __noreturn void give_up(const struct disk *d, const char *why)
+void file_give_up(const struct disk *d, const char *why)
 {
+	guard_escape(why);
 	die(d->checking ? CHECK_DAMAGED : EXIT_FAILED, "%s is damaged: %s%s", d->path, why,
 	    d->checking ? "" : "; the next start rebuilds it");
 }
 
 /* LMDB's own codes are negative, and say that the file is not as it was written. */
-static void must(const struct disk *d, int rc)
+void file_fail(const struct disk *d, int rc)
 {
-	if (!rc)
-		return;
 	if ((rc < 0 && rc != MDB_MAP_FULL && rc != MDB_TXN_FULL) ||
 	    (d->checking && (rc == EINVAL || rc == EIO)))
-		give_up(d, mdb_strerror(rc));
+		file_give_up(d, mdb_strerror(rc));
 	die(EXIT_FAILED, "cannot use %s: %s", d->path, mdb_strerror(rc));
 }
 
-/* The label is the key of the hash, so a record is not valid under another label. */
-static uint64_t checksum(const struct label *label, struct bytes record)
+void file_note_damage(struct disk *d, const char *why, const struct label *at)
 {
-	uint8_t sum[SUM_SIZE];
-
-	crypto_shorthash_siphash24(sum, record.data ? : sum, record.length, label->bytes);
-	return number_get(sum, SUM_SIZE);
+	pthread_mutex_lock(&damage_mutex);
+	if (!d->damage.why)
+		say("%s is damaged: %s", d->path, why);
+	if (at && at->bytes[0] == LABEL_CHANGE)
+		d->damage.at = (struct place){ (int64_t)label_major(at), label_minor(at) };
+	d->damage.count++;
+	__atomic_store_n(&d->damage.why, why, __ATOMIC_RELAXED);
+	pthread_mutex_unlock(&damage_mutex);
 }
 
-static uint64_t stored_sum(const struct disk *d, const MDB_val *value)
+bool disk_is_damaged(const struct disk *d)
 {
-	if (value->mv_size < SUM_SIZE || value->mv_size > RECORD_MAX + SUM_SIZE)
-		give_up(d, "a record has an invalid length");
-	return number_get((uint8_t *)value->mv_data + value->mv_size - SUM_SIZE, SUM_SIZE);
+	return __atomic_load_n(&d->damage.why, __ATOMIC_RELAXED);
 }
 
-static struct bytes verified(const struct disk *d, const struct label *label, const MDB_val *value)
+struct damage disk_damage(const struct disk *d)
 {
-	const uint64_t sum = stored_sum(d, value);
-	const struct bytes record = { value->mv_data, value->mv_size - SUM_SIZE };
+	struct damage damage;
 
-	if (d->watcher)
-		d->watcher(d, 0);
-	if (checksum(label, record) != sum)
-		give_up(d, "a record has a wrong checksum");
-	return record;
+	pthread_mutex_lock(&damage_mutex);
+	damage = d->damage;
+	pthread_mutex_unlock(&damage_mutex);
+	return damage;
 }
 
-static bool found(const struct disk *d, int rc)
+void disk_forget_damage(struct disk *d, uint64_t count)
 {
-	if (rc != MDB_NOTFOUND)
-		must(d, rc);
-	return !rc;
+	pthread_mutex_lock(&damage_mutex);
+	if (d->damage.count == count) {
+		d->damage.at = (struct place){ 0 };
+		__atomic_store_n(&d->damage.why, NULL, __ATOMIC_RELAXED);
+	}
+	pthread_mutex_unlock(&damage_mutex);
 }
 
 static bool seek(const struct disk *d, MDB_cursor *cursor, struct label label, MDB_val *value)
@@ -179,22 +127,11 @@ static bool move(const struct disk *d, MDB_cursor *cursor, MDB_cursor_op op, str
 		 MDB_val *value)
 {
 	MDB_val key = { label->length, label->bytes };
-	struct label next = { .length = 0 };
 
 	if (!found(d, mdb_cursor_get(cursor, &key, value, op)))
 		return false;
-	if (key.mv_size > LABEL_MAX)
-		give_up(d, "a record has an invalid label");
-	next.length = key.mv_size;
-	memcpy(next.bytes, key.mv_data, next.length);
-	*label = next;
+	*label = key_label(d, &key);
 	return true;
-}
-
-/* A damaged file may have any length there. */
-static struct bytes extent_of(const MDB_val *value)
-{
-	return (struct bytes){ value->mv_data, MIN(value->mv_size, RECORD_MAX + SUM_SIZE) };
 }
 
 bool disk_is_bulk(const struct disk *d, uint64_t bytes)
@@ -231,17 +168,47 @@ static void fetch(struct disk *d, struct bytes record)
 		ahead_record(record);
 }
 
+struct lookup {
+	struct disk *disk;
+	struct label *label;
+	struct bytes record;
+};
+
+static void look_up(void *lookup)
+{
+	struct lookup *l = lookup;
+	struct disk *d = l->disk;
+	MDB_val key = { l->label->length, l->label->bytes }, value;
+
+	if (!found(d, mdb_cursor_get(d->cursor, &key, &value, MDB_SET)))
+		file_give_up(d, "a record is missing");
+	fetch(d, extent_of(&value));
+	l->record = verified(d, l->label, &value);
+}
+
+/* This may take in a commit that has not settled, whose edits then hide equal records. */
+static void renew_reading(struct disk *d)
+{
+	mdb_txn_reset(d->txn);
+	must(d, mdb_txn_renew(d->txn));
+	must(d, mdb_cursor_renew(d->txn, d->cursor));
+}
+
 struct bytes disk_get(struct disk *d, struct label label)
 {
 	const struct edit *e = layers_find(&d->edits, &label);
-	MDB_val value;
+	struct lookup l = { d, &label };
+	const char *why;
 
 	if (e && e->record.data)
 		return e->record;
-	if (e || !seek(d, d->cursor, label, &value))
-		give_up(d, "a record is missing");
-	fetch(d, extent_of(&value));
-	return verified(d, &label, &value);
+	why = e ? "a record is missing" : guard_run(look_up, &l);
+	if (!why)
+		return l.record;
+	file_note_damage(d, why, &label);
+	/* After some errors, LMDB refuses all further use of the transaction. */
+	renew_reading(d);
+	return (struct bytes){ NULL };
 }
 
 void disk_put(struct disk *d, struct label at, struct bytes record)
@@ -297,48 +264,6 @@ bool disk_is_marked(const struct disk *d)
 	return d->is_marked;
 }
 
-static bool walk(struct frozen *f, struct label at, disk_cb cb, void *data)
-{
-	const struct edit *e = layers_find(&f->edits, &at) ? : layers_above(&f->edits, &at);
-	const struct disk *d = f->disk;
-	struct ahead ahead = { NULL };
-	bool in_file, more = true;
-	MDB_cursor *cursor;
-	MDB_val value;
-
-	places_sort(&f->dead);
-	must(d, mdb_cursor_open(f->txn, d->dbi, &cursor));
-	in_file = move(d, cursor, MDB_SET_RANGE, &at, &value);
-	while (more && (in_file || e)) {
-		const int order = !e ? -1 : !in_file ? 1 : label_compare(&at, &e->label);
-		const bool is_dead = places_reach(&f->dead, order < 0 ? &at : &e->label);
-
-		if (order < 0) {
-			ahead_after(&ahead, extent_of(&value));
-			more = is_dead || cb(&at, verified(d, &at, &value), data);
-		} else {
-			more = is_dead || !e->record.data || cb(&e->label, e->record, data);
-			e = layers_next(&f->edits, e);
-		}
-		if (order <= 0)
-			in_file = move(d, cursor, MDB_NEXT, &at, &value);
-	}
-	ahead_reset(&ahead);
-	mdb_cursor_close(cursor);
-	return more;
-}
-
-bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data)
-{
-	struct frozen f = { d, d->txn, d->edits };
-	bool complete;
-
-	buffer_set(&f.dead, buffer_bytes(&d->dead.queue));
-	complete = walk(&f, from, cb, data);
-	buffer_free(&f.dead);
-	return complete;
-}
-
 /* Release 0.3 leaves the lineage as it is, so that counts only for the instance that it names. */
 static struct position read_position(struct disk *d)
 {
@@ -355,7 +280,8 @@ static struct position read_position(struct disk *d)
 	d->plan.flushed.version = (uint32_t)number_get(b.data, 4) & ~MARK_DEAD;
 	at.instance = number_get(b.data + 4, 8);
 	at.hash = number_get(b.data + 12, 8);
-	d->total = number_get(b.data + 20, 8);
+	d->total = number_get(b.data + POSITION_TOTAL, 8);
+	d->settled_total = d->total;
 	if (!seek(d, d->cursor, lineage_label, &value))
 		return at;
 	b = verified(d, &lineage_label, &value);
@@ -371,9 +297,19 @@ static void begin_reading(struct disk *d)
 	if (!d->dbi)
 		must(d, mdb_dbi_open(d->txn, NULL, 0, &d->dbi));
 	must(d, mdb_cursor_open(d->txn, d->dbi, &d->cursor));
+	d->settled_id = mdb_txn_id(d->txn);
 }
 
-static struct disk *open_as(const char *path, enum purpose purpose, struct position *at)
+/* LMDB maps as much as the meta page names, which a flipped bit can make more than any host has. */
+static bool has_address_space(void)
+{
+	void *map = mmap(NULL, MAP_SIZE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1,
+			 0);
+
+	return map != MAP_FAILED && !munmap(map, MAP_SIZE);
+}
+
+struct disk *file_open(const char *path, enum purpose purpose, struct position *at)
 {
 	struct disk *d = allocate(sizeof(*d));
 	int rc;
@@ -387,6 +323,8 @@ static struct disk *open_as(const char *path, enum purpose purpose, struct posit
 		errno = rc;
 		return NULL;
 	}
+	if (d->checking && rc == ENOMEM && has_address_space())
+		file_give_up(d, "its size is not valid");
 	must(d, rc);
 	begin_reading(d);
 	*at = read_position(d);
@@ -396,14 +334,14 @@ static struct disk *open_as(const char *path, enum purpose purpose, struct posit
 
 struct disk *disk_open(const char *path, struct position *at)
 {
-	return open_as(path, TO_WRITE, at);
+	return file_open(path, TO_WRITE, at);
 }
 
 struct disk *disk_open_to_read(const char *path)
 {
 	struct position at;
 
-	return open_as(path, TO_READ, &at);
+	return file_open(path, TO_READ, &at);
 }
 
 /* LMDB forbids a process to open a file twice. */
@@ -499,6 +437,7 @@ static bool write_end(struct writing *w)
 	struct disk *d = w->disk;
 	int fd;
 
+	__atomic_store_n(&d->next_total, w->total, __ATOMIC_RELEASE);
 	if (w->lack)
 		mdb_txn_abort(w->txn);
 	else if (had_room(w, mdb_txn_commit(w->txn)))
@@ -553,7 +492,7 @@ static void write_position(struct writing *w, struct position at)
 	number_put(record, w->disk->goal.version | (w->disk->leaves_dead ? MARK_DEAD : 0), 4);
 	number_put(record + 4, at.instance, 8);
 	number_put(record + 12, at.hash, 8);
-	number_put(record + 20, w->total, 8);
+	number_put(record + POSITION_TOTAL, w->total, 8);
 	write_record(w, position_label, (struct bytes){ record, POSITION_SIZE }, 0);
 	number_put(record, at.instance, 8);
 	number_put(record + 8, at.lineage, 8);
@@ -773,9 +712,9 @@ static void settle_unwritten(struct disk *d)
 
 static void settle_written(struct disk *d)
 {
-	mdb_txn_reset(d->txn);
-	must(d, mdb_txn_renew(d->txn));
-	must(d, mdb_cursor_renew(d->txn, d->cursor));
+	renew_reading(d);
+	d->settled_id = mdb_txn_id(d->txn);
+	d->settled_total = d->total;
 	plan_settle(&d->plan, d->goal, dead_settle(&d->dead));
 	if (!d->is_narrowed)
 		d->plan.lack = 0;
@@ -812,168 +751,6 @@ uint64_t disk_room(const struct disk *d)
 	return env_room(d->txn, d->dbi);
 }
 
-struct check {
-	struct disk *disk;
-	struct label last;
-	uint64_t total;
-};
-
-static bool check_record(const struct label *label, struct bytes record, void *data)
-{
-	struct check *c = data;
-	MDB_val value;
-
-	/* A walk reads no keys of branch pages, but a search does. */
-	if (memcmp(label->bytes, c->last.bytes, LABEL_MAX) <= 0 ||
-	    !seek(c->disk, c->disk->cursor, *label, &value) || value.mv_data != record.data)
-		return false;
-	c->last = *label;
-	c->total += stored_sum(c->disk, &value);
-	return true;
-}
-
-/* Each page is a meta page, a page of one of the two trees, or listed as free exactly once. */
-static bool pages_add_up(struct disk *d)
-{
-	size_t pages = 2, i, page, count;
-	MDB_val key, value;
-	MDB_cursor *cursor;
-	MDB_envinfo info;
-	MDB_stat tree;
-	uint8_t *seen;
-	int rc;
-
-	must(d, mdb_env_info(d->env, &info));
-	for (i = 0; i < 2; i++) {
-		must(d, mdb_stat(d->txn, i ? d->dbi : 0, &tree));
-		pages += tree.ms_branch_pages + tree.ms_leaf_pages + tree.ms_overflow_pages;
-	}
-	if (info.me_last_pgno >= MAP_SIZE / tree.ms_psize)
-		return false;
-	seen = allocate(info.me_last_pgno + 1);
-	must(d, mdb_cursor_open(d->txn, 0, &cursor));
-	while (!(rc = mdb_cursor_get(cursor, &key, &value, MDB_NEXT))) {
-		memcpy(&count, value.mv_data, sizeof(count));
-		if (count >= value.mv_size / sizeof(count))
-			return false;
-		for (i = 1; i <= count; i++) {
-			memcpy(&page, (char *)value.mv_data + i * sizeof(page), sizeof(page));
-			if (page < 2 || page > info.me_last_pgno || seen[page]++)
-				return false;
-		}
-		pages += count;
-	}
-	return rc == MDB_NOTFOUND && pages == info.me_last_pgno + 1;
-}
-
-static __noreturn void check_file(const char *path)
-{
-	static const int crashes[] = { SIGSEGV, SIGBUS, SIGABRT, SIGFPE };
-	struct check c = { NULL };
-	struct position at;
-	size_t i;
-
-	prctl(PR_SET_NAME, CHECK_NAME);
-	prctl(PR_SET_DUMPABLE, 0);
-	for (i = 0; i < ARRAY_SIZE(crashes); i++)
-		signal(crashes[i], SIG_DFL);
-	signal(SIGVTALRM, SIG_DFL);
-	setitimer(ITIMER_VIRTUAL, &(struct itimerval){ .it_value.tv_sec = CHECK_SECONDS }, NULL);
-	c.disk = open_as(path, TO_CHECK, &at);
-	/* The file is mapped. The server's connections and its lock must not last for the check. */
-	close_range(STDERR_FILENO + 1, ~0U, 0);
-	if (!disk_walk(c.disk, label_of(LABEL_ALARM, 0, 0), check_record, &c) ||
-	    c.total != c.disk->total || (c.total && !at.instance))
-		give_up(c.disk, "records are missing or out of place");
-	if (!pages_add_up(c.disk))
-		give_up(c.disk, "its list of free pages is wrong");
-	_exit(CHECK_SOUND);
-}
-
-/* Runs before main() in each program that links this file. glibc passes the arguments. */
-static __attribute__((constructor)) void check_if_child(int argc, char **argv)
-{
-	if (argc == 2 && !strcmp(argv[0], CHECK_NAME))
-		check_file(argv[1]);
-}
-
-/* The child runs the program anew: after a bare fork(), the locks of other threads stay taken. */
-bool disk_is_sound(const char *path)
-{
-	char *const words[] = { (char *)CHECK_NAME, (char *)path, NULL };
-	struct stat st;
-	pid_t child;
-	int status;
-
-	if ((!stat(path, &st) && !st.st_size) || head_report_other_format(path))
-		return false;
-	errno = posix_spawn(&child, "/proc/self/exe", NULL, NULL, words, environ);
-	if (errno)
-		die(EXIT_FAILED, "cannot run /proc/self/exe to check %s: %m", path);
-	if (TEMP_FAILURE_RETRY(waitpid(child, &status, 0)) < 0)
-		die(EXIT_FAILED, "cannot check %s: %m", path);
-	if (WIFEXITED(status) ? status && WEXITSTATUS(status) != CHECK_DAMAGED :
-				WTERMSIG(status) == SIGKILL)
-		die(EXIT_FAILED, "cannot check %s", path);
-	if (WIFSIGNALED(status))
-		say("%s is damaged: reading it ends with \"%s\"", path,
-		    strsignal(WTERMSIG(status)));
-	return !status;
-}
-
-/* The transaction may have a commit that has not settled. Its edits then hide equal records. */
-struct frozen *disk_freeze(struct disk *d, struct buffer dead)
-{
-	struct frozen *f;
-	MDB_txn *txn;
-	const int rc = mdb_txn_begin(d->env, NULL, MDB_RDONLY, &txn);
-
-	if (rc == MDB_PANIC) {
-		buffer_free(&dead);
-		return NULL;
-	}
-	must(d, rc);
-	f = allocate(sizeof(*f));
-	f->txn = txn;
-	f->disk = d;
-	f->dead = dead;
-	buffer_add(&f->dead, d->dead.queue.data, d->dead.queue.length);
-	f->edits = layers_share(&d->edits);
-	env_get(d->env);
-	return f;
-}
-
-bool disk_is_frozen(const struct disk *d)
-{
-	return env_is_shared(d->env) || (d->broken && env_is_shared(d->broken));
-}
-
-static bool save_record(const struct label *label, struct bytes record, void *file)
-{
-	uint8_t length[4];
-
-	number_put(length, record.length, sizeof(length));
-	fwrite(label->bytes, 1, label->length, file);
-	fwrite(length, 1, sizeof(length), file);
-	fwrite(record.data, 1, record.length, file);
-	return !ferror(file);
-}
-
-int disk_save(struct frozen *f, FILE *file)
-{
-	MDB_env *env = mdb_txn_env(f->txn);
-	bool saved = fwrite(SNAPSHOT_MAGIC, MAGIC_SIZE, 1, file) &&
-		     walk(f, label_of(LABEL_ALARM, 0, 0), save_record, file) &&
-		     fputc(0, file) != EOF && !fflush(file);
-
-	buffer_free(&f->dead);
-	layers_drop(&f->edits, f->edits.count);
-	mdb_txn_abort(f->txn);
-	env_put(env);
-	free(f);
-	return saved ? 0 : -1;
-}
-
 /* The disk writes one step of a load while the next is read. disk_write() later flushes all. */
 static void commit_step(struct writing *w)
 {
@@ -989,6 +766,8 @@ static void commit_step(struct writing *w)
 		must(d, errno);
 }
 
+const char disk_invalid_snapshot[] = "its records are not valid";
+
 static const char *load_records(struct writing *w, FILE *file, struct buffer *record)
 {
 	struct label last = position_label, label = label_of(0, 0, 0);
@@ -1001,13 +780,13 @@ static const char *load_records(struct writing *w, FILE *file, struct buffer *re
 		return "it is of a later release: upgrade paxos-kv";
 	while (fread(label.bytes, 1, 1, file)) {
 		if (!label.bytes[0])
-			return fgetc(file) == EOF ? NULL : "it has bytes after its end";
+			return fgetc(file) == EOF ? NULL : disk_invalid_snapshot;
 		if (!fread(label.bytes + 1, label.length - 1, 1, file) || !fread(head, 4, 1, file))
 			break;
 		length = (size_t)number_get(head, 4);
 		if (length > RECORD_MAX || label.bytes[0] < LABEL_ALARM ||
 		    memcmp(label.bytes, last.bytes, LABEL_MAX) <= 0)
-			return "it has an invalid record";
+			return disk_invalid_snapshot;
 		if (fread(buffer_reserve(record, length), 1, length, file) != length)
 			break;
 		if (w->disk->watcher && !w->disk->watcher(w->disk, length))
@@ -1023,7 +802,7 @@ static const char *load_records(struct writing *w, FILE *file, struct buffer *re
 		*w = write_begin(w->disk);
 		dirty = 0;
 	}
-	return ferror(file) ? strerror(errno) : "it ends too early";
+	return ferror(file) ? strerror(errno) : disk_invalid_snapshot;
 }
 
 const char *disk_load(struct disk *d, FILE *file)

@@ -7,6 +7,7 @@
 #include "util/base.h"
 
 #define LABEL_MAX	16
+#define RECORD_MAX	(4 * MIB)
 
 /* The key of a record. Its first byte is an enum label_kind. */
 struct label {
@@ -45,6 +46,13 @@ struct place {
 	uint32_t index;
 };
 
+/* What reads and walks have found wrong with a file. */
+struct damage {
+	const char *why;	/* of the last one, NULL = none has failed */
+	struct place at;	/* of the last change that was damaged, revision 0 = none is known */
+	uint64_t count;		/* of all failures */
+};
+
 struct disk;
 struct frozen;
 
@@ -56,8 +64,9 @@ uint64_t label_major(const struct label *label);
 uint32_t label_minor(const struct label *label);
 
 /*
- * Any failure of the file but a lack of room ends the process in these functions, so it changes no
- * answer (E17). A lack is ENOSPC, EDQUOT or EFBIG. disk_open() then returns NULL and sets errno.
+ * Reads and walks fail if they meet damage. Any other failure of the file but a lack of room ends
+ * the process, so it changes no answer (E17). A lack is ENOSPC, EDQUOT or EFBIG. disk_open() then
+ * returns NULL and sets errno.
  */
 struct disk *disk_open(const char *path, struct position *at);
 /* Opens a file that no server writes, and changes nothing in its directory. */
@@ -91,7 +100,7 @@ int disk_lack(const struct disk *d);
 /* The bytes that the changes take in memory. */
 size_t disk_unflushed(const struct disk *d);
 
-/* The record must exist. Its bytes are valid until the next disk_settle() or stop. */
+/* The bytes are valid until the next disk_settle() or stop. No data = it is damaged or missing. */
 struct bytes disk_get(struct disk *d, struct label label);
 /* Would a reader of so many bytes gain by read-ahead? */
 bool disk_is_bulk(const struct disk *d, uint64_t bytes);
@@ -101,7 +110,7 @@ void disk_begin_bulk(struct disk *d);
 void disk_read_ahead(struct disk *d, bool on);
 void disk_put(struct disk *d, struct label at, struct bytes record);
 void disk_delete(struct disk *d, struct label label);
-/* Returns false if @cb has ended the walk. */
+/* Returns false if @cb or damage has ended the walk. It may meet the damage after the last record. */
 bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
 
 /* Hides a dead change from walks and snapshots. Each commit deletes a bounded number of them. */
@@ -118,8 +127,17 @@ bool disk_has_purged(const struct disk *d);
 /* The last settled commit says that it may have dead records. */
 bool disk_is_marked(const struct disk *d);
 
-/* Reads all of a file, in a child process, because damage can crash LMDB. */
-bool disk_is_sound(const char *path);
+/*
+ * Checks what a walk does not read, in a child process, because damage can crash LMDB as it opens a
+ * file. A foreign file is of another LMDB.
+ */
+enum file_state { FILE_OPENS, FILE_DAMAGED, FILE_FOREIGN };
+enum file_state disk_check(const char *path);
+
+bool disk_is_damaged(const struct disk *d);
+struct damage disk_damage(const struct disk *d);
+/* A scrub has passed, which began at @count failures. A later one is not forgotten. */
+void disk_forget_damage(struct disk *d, uint64_t count);
 
 /*
  * Fixes the present records, except for the changes at the places in @dead, which it takes.
@@ -132,6 +150,26 @@ bool disk_is_frozen(const struct disk *d);
 int disk_save(struct frozen *f, FILE *file);
 /* Fills an empty disk from a snapshot. Returns a text if that is not valid, or has no room. */
 const char *disk_load(struct disk *d, FILE *file);
+/* The text for a snapshot of paxos-kv that no intact store can have given. */
+extern const char disk_invalid_snapshot[];
+
+enum scrub_outcome {
+	SCRUB_CANCELLED,
+	SCRUB_INTACT,
+	SCRUB_CACHED,	/* the disk has damage, but the page cache has all records */
+	SCRUB_DAMAGED,
+};
+
+struct scrub_result {
+	enum scrub_outcome outcome;
+	uint64_t digest;	/* of the records that disk_save() would write, if all were read */
+};
+
+/* Gets the bytes that were read since its last call, and may sleep. Returns false to cancel. */
+typedef bool (*scrub_pace)(size_t bytes, void *data);
+
+/* Makes all checks of a start, on the disk's own bytes, and frees @f. For any thread. */
+struct scrub_result disk_scrub(struct frozen *f, scrub_pace pace, void *data);
 
 /* Gets the length of each record that a load adds, or 0 for one that is read. False = no room. */
 typedef bool (*disk_watcher)(const struct disk *d, size_t length);

@@ -243,11 +243,39 @@ bool history_restore(struct store *s, const struct label *label, struct bytes en
 		discard_restored(s, k);
 		k = NULL;
 	}
-	if (!r.version && r.modified < compacted)
+	if (!r.version && r.modified < compacted) {
 		disk_discard(s->disk, (struct place){ r.modified, label_minor(label) });
-	else
-		index_change(s, k ? : key_add(s, r.key), &r, label_minor(label));
+		return true;
+	}
+	k = k ? : key_add(s, r.key);
+	index_change(s, k, &r, label_minor(label));
+	if (r.lease && !k->lease)
+		lease_attach(s, k, &s->lost);
 	return true;
+}
+
+struct bytes version_misread(struct store *s, const struct version *v)
+{
+	static uint8_t zeros[RECORD_MAX];
+
+	if (s->hooks)
+		s->hooks->misread();
+	return (struct bytes){ zeros, v->size };
+}
+
+const struct key *key_changed_at(const struct store *s, struct place at)
+{
+	const struct key *k;
+	uint32_t n;
+
+	for (k = key_of(s->keys.first); k; k = key_of(k->node.next))
+		for (n = versions_until(k, at.revision); n--;) {
+			if (!place_compare(version_place(&k->versions[n]), at))
+				return k;
+			if (k->versions[n].revision < at.revision)
+				break;
+		}
+	return NULL;
 }
 
 /* The value may lie in the file, so it is copied before the file changes. */

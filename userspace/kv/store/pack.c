@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "dead.h"
+#include "guard.h"
 #include "layers.h"
 #include "lock_file.h"
 #include "pack.h"
@@ -19,7 +20,19 @@ struct step {
 	MDB_dbi dbi;
 	MDB_txn *from, *to;
 	MDB_cursor *cursor;
+	struct pack *pack;
+	const struct layers *edits;
+	const struct dead *dead;
+	struct ahead ahead;
+	int rc;
 };
+
+static void take_assertion(MDB_env *env, const char *text)
+{
+	(void)env;
+	(void)text;
+	guard_escape("a page is not valid");
+}
 
 /*
  * No flag may weaken the flush of a commit (E17). MDB_NOTLS lets another thread end the transaction
@@ -34,6 +47,8 @@ int env_open(MDB_env **env, const char *path, bool writes)
 		return rc;
 	mdb_env_set_userctx(*env, allocate(sizeof(unsigned int)));
 	env_get(*env);
+	guard_install();
+	mdb_env_set_assert(*env, take_assertion);
 	rc = (writes ? lock_file_begin(path) : 0) ? : mdb_env_set_mapsize(*env, MAP_SIZE) ? :
 	     mdb_env_open(*env, path, MDB_NOSUBDIR | flags, 0600);
 	if (writes)
@@ -144,13 +159,21 @@ static int check_room(const struct pack *p, MDB_env *from)
 	return (uint64_t)fs.f_bavail * fs.f_frsize < rest + MIN(all, SPARE_ROOM) ? ENOSPC : 0;
 }
 
+/* A damaged file may have any length there. */
+static int put(const struct step *s, MDB_val *key, MDB_val *value, unsigned int flags)
+{
+	if (value->mv_size > 2 * RECORD_MAX)
+		return MDB_CORRUPTED;
+	return mdb_put(s->to, s->dbi, key, value, flags);
+}
+
 static int repeat(const struct step *s, struct label at)
 {
 	MDB_val key = { at.length, at.bytes }, value;
 	int rc = mdb_get(s->from, s->dbi, &key, &value);
 
 	if (rc != MDB_NOTFOUND)
-		return rc ? : mdb_put(s->to, s->dbi, &key, &value, 0);
+		return rc ? : put(s, &key, &value, 0);
 	rc = mdb_del(s->to, s->dbi, &key, NULL);
 	return rc == MDB_NOTFOUND ? 0 : rc;
 }
@@ -177,19 +200,18 @@ static int repeat_purge(const struct step *s, const struct dead *dead)
 	return rc;
 }
 
-static int copy_records(const struct step *s, struct pack *p, size_t bytes)
+static int copy_records(struct step *s, struct pack *p, size_t bytes)
 {
 	MDB_val key = { p->next.length, p->next.bytes }, value;
 	int rc = mdb_cursor_get(s->cursor, &key, &value, MDB_SET_RANGE);
-	struct ahead ahead = { NULL };
 
 	while (!rc && bytes) {
-		ahead_after(&ahead, (struct bytes){ value.mv_data, value.mv_size });
+		ahead_after(&s->ahead,
+			    (struct bytes){ value.mv_data, MIN(value.mv_size, RECORD_MAX) });
 		bytes -= MIN(bytes, value.mv_size + LABEL_MAX);
-		rc = mdb_put(s->to, s->dbi, &key, &value, MDB_APPEND) ? :
+		rc = put(s, &key, &value, MDB_APPEND) ? :
 		     mdb_cursor_get(s->cursor, &key, &value, MDB_NEXT);
 	}
-	ahead_reset(&ahead);
 	if (!rc && key.mv_size != p->next.length)
 		return MDB_CORRUPTED;
 	if (!rc)
@@ -198,9 +220,18 @@ static int copy_records(const struct step *s, struct pack *p, size_t bytes)
 	return p->complete ? 0 : rc;
 }
 
+/* A step takes more than the commit has appended, so the copy reaches the end. */
+static void copy_step(void *step)
+{
+	struct step *s = step;
+
+	s->rc = repeat_edits(s, s->pack, s->edits) ? : repeat_purge(s, s->dead) ? :
+		copy_records(s, s->pack, PACK_STEP + layers_size(s->edits));
+}
+
 void pack_step(struct pack *p, MDB_env *from, const struct layers *edits, const struct dead *dead)
 {
-	struct step s = { 0 };
+	struct step s = { .pack = p, .edits = edits, .dead = dead };
 	int rc = 0;
 
 	if (!p->env) {
@@ -210,10 +241,10 @@ void pack_step(struct pack *p, MDB_env *from, const struct layers *edits, const 
 	}
 	rc = rc ? : check_room(p, from) ? : mdb_txn_begin(from, NULL, MDB_RDONLY, &s.from) ? :
 	     mdb_txn_begin(p->env, NULL, 0, &s.to) ? : mdb_dbi_open(s.to, NULL, 0, &s.dbi) ? :
-	     mdb_cursor_open(s.from, s.dbi, &s.cursor) ? : repeat_edits(&s, p, edits) ? :
-	     repeat_purge(&s, dead);
-	/* A step takes more than the commit has appended, so the copy reaches the end. */
-	rc = rc ? : copy_records(&s, p, PACK_STEP + layers_size(edits));
+	     mdb_cursor_open(s.from, s.dbi, &s.cursor);
+	if (!rc)
+		rc = guard_run(copy_step, &s) ? MDB_CORRUPTED : s.rc;
+	ahead_reset(&s.ahead);
 	if (rc)
 		mdb_txn_abort(s.to);
 	else

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Building the store from its records, and committing it. */
+#include <errno.h>
 #include <stdlib.h>
 
 #include "store.h"
@@ -62,6 +63,7 @@ struct store *store_open(struct disk *disk)
 {
 	struct store *s = allocate(sizeof(*s));
 	static uint64_t serial;
+	int error;
 
 	s->disk = disk;
 	s->serial = ++serial;
@@ -75,10 +77,15 @@ struct store *store_open(struct disk *disk)
 	leases_init(s);
 	accounts_init(s);
 	if (disk_walk(disk, label_of(LABEL_ALARM, 0, 0), restore, s)) {
+		s->lacks_lease = !LIST_EMPTY(&s->lost.keys);
+		while (!LIST_EMPTY(&s->lost.keys))
+			lease_attach(s, LIST_FIRST(&s->lost.keys), NULL);
 		note_sealed(s);
 		return s;
 	}
+	error = disk_is_damaged(disk) ? EIO : EBADMSG;
 	store_close(s);
+	errno = error;
 	return NULL;
 }
 
@@ -108,6 +115,8 @@ void store_put_message(struct store *s, struct label at, const void *message)
 /* Puts into records what only the memory has. */
 static void store_record(struct store *s)
 {
+	if (s->is_spoiled)
+		die(EXIT_FAILED, "an entry has needed a damaged record; the next start rebuilds the store");
 	/* E7: after the sweeps, each dead record is either discarded or held. */
 	while (compaction_is_due(s))
 		compaction_step(s, UINT32_MAX);
@@ -147,7 +156,7 @@ bool store_can_purge(const struct store *s)
 {
 	const struct hold *h = hold_oldest(s);
 
-	if (disk_is_frozen(s->disk))
+	if (disk_is_frozen(s->disk) || s->is_spoiled)
 		return false;
 	return disk_has_discarded(s->disk) ||
 	       (disk_is_marked(s->disk) && (!h || h->revision >= s->state.compacted));

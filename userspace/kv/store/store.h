@@ -4,7 +4,7 @@
  * log, so nothing in this folder reads a clock or an option (E3). The file has the records. The
  * memory has an index of them, which store_open() builds.
  *
- * Documentation/spec/kv.rst has the formats, and the rules E1 to E18.
+ * Documentation/spec/kv.rst has the formats, and the rules E1 to E21.
  */
 #ifndef KV_STORE_H
 #define KV_STORE_H
@@ -37,7 +37,7 @@
 #define HISTORY_DEFAULT	100000
 
 /* A value of the log begins with the format, its kind, and the node that has submitted it. */
-enum { VALUE_WHOLE, VALUE_PIECE };
+enum { VALUE_WHOLE, VALUE_PIECE, VALUE_AUDIT };
 #define VALUE_HEAD	3
 #define PIECE_HEAD	16	/* a piece then has an id, its offset, and the total size */
 
@@ -144,6 +144,8 @@ struct store_hooks {
 	void (*jumped)(void);
 	void (*renewed)(struct lease *lease);
 	void (*revoked)(struct lease *lease);
+	/* Also outside store_apply(): version_read() has failed, so the answer must not be sent. */
+	void (*misread)(void);
 };
 
 struct store {
@@ -152,8 +154,12 @@ struct store {
 	Kv__State state;
 	const struct store_hooks *hooks;	/* or NULL */
 	uint64_t instance;			/* of the entry that is being applied */
+	bool needs_damaged;			/* its effect depends on a damaged record */
+	bool is_spoiled;			/* that was so for any entry */
 	struct tree keys;
 	struct tree leases;
+	struct lease lost;		/* stands for the missing leases during store_open() */
+	bool lacks_lease;		/* of a present value; only a damaged file can lose one */
 	int64_t bytes;			/* cost of all changes that are not dead */
 	int64_t live_bytes;		/* cost of the present values */
 	size_t live_keys;
@@ -177,7 +183,7 @@ struct store {
 };
 
 /* store.c */
-/* Takes @disk. Returns NULL, and closes it, if its records make no sense. */
+/* Takes @disk. Returns NULL, and closes it, with EIO at damage and EBADMSG for invalid records. */
 struct store *store_open(struct disk *disk);
 void store_close(struct store *s);
 /* Like disk_seal(), disk_add_stop() and disk_freeze(), for the whole state. */
@@ -197,7 +203,10 @@ struct log_value {
 	struct bytes bytes;
 };
 
-/* Returns the error for the client. @a may be NULL. No value is a fault of the store (E16). */
+/*
+ * Returns the error for the client. @a may be NULL. No value is a fault of the store (E16). But
+ * after ERR_DAMAGED its state is wrong, so it must be closed without a commit (E19).
+ */
 enum error store_apply(struct store *s, const struct log_value *value, struct answer *a);
 
 /* format.c */
@@ -244,6 +253,10 @@ void history_delete(struct store *s, struct key *k);
 void history_import(struct store *s, const struct record *r);
 void history_end_revision(struct store *s);
 void history_erase(struct store *s);
+/* Returns as many zeros as the record has bytes, so that readers can finish their step. */
+struct bytes version_misread(struct store *s, const struct version *v);
+/* Searches the whole index. Returns NULL if no key has a change there. */
+const struct key *key_changed_at(const struct store *s, struct place at);
 
 /* holds.c */
 void holds_init(struct store *s);
@@ -357,7 +370,9 @@ static inline struct label version_label(const struct version *v)
 
 static inline struct bytes version_read(struct store *s, const struct version *v)
 {
-	return disk_get(s->disk, version_label(v));
+	const struct bytes record = disk_get(s->disk, version_label(v));
+
+	return record.data ? record : version_misread(s, v);
 }
 
 static inline int64_t version_cost(const struct version *v)

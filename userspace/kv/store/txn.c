@@ -36,6 +36,13 @@ static size_t put_cost(const struct key *k, const Kv__Put *p)
 	       (p->ignore_value ? (size_t)k->versions[k->count - 1].size : p->value.len);
 }
 
+/* Unlike an answer, the effect of an entry cannot do without its record. */
+static void read_needed(struct store *s, const struct version *v, struct record *r)
+{
+	if (!record_decode(version_read(s, v), r))
+		s->needs_damaged = true;
+}
+
 static void put_key(struct store *s, struct key *k, const Kv__Put *p, struct answer *a)
 {
 	const struct version *v = key_at(k, INT64_MAX);
@@ -49,7 +56,7 @@ static void put_key(struct store *s, struct key *k, const Kv__Put *p, struct ans
 	}
 	/* The same Txn may have deleted the key after the check. The old value counts then. */
 	if (p->ignore_value || p->ignore_lease)
-		record_decode(version_read(s, v ? : key_at(k, s->state.revision)), &old);
+		read_needed(s, v ? : key_at(k, s->state.revision), &old);
 	history_put(s, k, bytes_of(p->key), p->ignore_value ? old.value : bytes_of(p->value),
 		    p->ignore_lease ? old.lease : p->lease);
 }
@@ -113,7 +120,7 @@ static int compare_order(struct store *s, const Kv__Compare *c, const struct key
 		if (c->with_case == KV__COMPARE__WITH_VALUE)
 			value = bytes_of(c->value);
 		plan->visits += version_visits(v);
-		record_decode(version_read(s, v), &r);
+		read_needed(s, v, &r);
 		return bytes_compare(r.value, value);
 	default:
 		return 0;

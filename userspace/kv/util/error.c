@@ -83,6 +83,12 @@ static const struct {
 		"paxos-kv: the client is too slow, or the buffers of the server are full"
 	},
 	[ERR_REPLACED] = { CODE_UNAVAILABLE, "paxos-kv: the store is being replaced" },
+	[ERR_DAMAGED] = { CODE_UNAVAILABLE,
+		"paxos-kv: the answer needs a record that is damaged on this server's disk"
+	},
+	[ERR_OUTVOTED] = { CODE_UNAVAILABLE,
+		"paxos-kv: this server's store differs from that of the majority"
+	},
 	[ERR_FORMAT] = { CODE_UNAVAILABLE, "paxos-kv: the store has changed its format" },
 	[ERR_ALARM] = { CODE_INVALID, "paxos-kv: unknown action or type of alarm" },
 	[ERR_SETTING] = { CODE_INVALID,

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /* See replica.h. */
 #include <ctype.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/sendfile.h>
 #include <unistd.h>
 
 #include "net/json.h"
@@ -54,6 +56,25 @@ void replica_reopen(struct replica *r)
 		store_close(r->store);
 	r->store = store_open(disk_open(r->path, &at));
 	r->last.instance = at.instance;
+}
+
+/* LMDB forbids a process to open a file twice, so a start is tried with a copy. */
+bool file_is_sound(const char *path)
+{
+	const int from = open(path, O_RDONLY), to = memfd_create("copy", 0);
+	char *name = text_of("/proc/%d/fd/%d", getpid(), to);
+	struct store *s = NULL;
+
+	while (sendfile(to, from, NULL, MIB) > 0)
+		continue;
+	if (disk_check(name) == FILE_OPENS)
+		s = store_open(disk_open_to_read(name));
+	if (s)
+		store_close(s);
+	free(name);
+	close(from);
+	close(to);
+	return s;
 }
 
 int save_to_fd(struct frozen *f, int fd)

@@ -20,6 +20,7 @@ void replicas_close(void);
 void replica_commit(struct replica *r);
 /* Like a crash and a start: the changes since the last commit are lost. */
 void replica_reopen(struct replica *r);
+bool file_is_sound(const char *path);
 /* Like disk_save() and disk_load(). */
 int save_to_fd(struct frozen *f, int fd);
 const char *load_from_fd(struct disk *d, int fd);

@@ -583,7 +583,7 @@ static void e17_a_commit_has_only_what_was_sealed(void)
 	d = disk_open(loaded->path, &at);
 	check(!load_from_fd(d, fd) && !close(fd));
 	loaded->store = store_open(d);
-	check(replicas_agree(loaded, sealed) && disk_is_sound(r->path));
+	check(replicas_agree(loaded, sealed) && file_is_sound(r->path));
 	store_close(r->store);
 	r->store = store_open(disk_open(r->path, &at));
 	check(at.instance == sealed->last.instance && at.lineage == 77);
@@ -614,10 +614,10 @@ static void e17_a_root_without_room_harms_neither_file_nor_snapshot(void)
 		fill(r, i, i + 60);
 		fill(whole, i, i + 60);
 	}
-	check(disk_lack(d) == ENOSPC && disk_is_sound(r->path) && replicas_agree(r, whole));
+	check(disk_lack(d) == ENOSPC && file_is_sound(r->path) && replicas_agree(r, whole));
 	check(!save_to_fd(frozen, fd) && !lseek(fd, 0, SEEK_SET));
 	replica_commit(r);
-	check(!disk_lack(d) && !disk_unflushed(d) && disk_is_sound(r->path));
+	check(!disk_lack(d) && !disk_unflushed(d) && file_is_sound(r->path));
 	replica_reopen(r);
 	check(replicas_agree(r, whole));
 	store_close(loaded->store);
@@ -662,10 +662,12 @@ static bool is_refused(struct replica *r, struct replica *const *good, int fd, o
 		continue;
 	check(page ? pwrite(to, page, 4096, at) == 4096 : !ftruncate(to, at));
 	close(to);
-	if (!disk_is_sound(copy->path))
+	if (disk_check(copy->path) != FILE_OPENS)
 		return true;
 	replica_reopen(copy);
-	check(copy->store && replicas_agree(copy, good[copy->last.instance == r->last.instance]));
+	if (!copy->store)
+		return true;
+	check(replicas_agree(copy, good[copy->last.instance == r->last.instance]));
 	return false;
 }
 
@@ -684,7 +686,7 @@ static void e17_no_damaged_page_passes_for_sound(void)
 		if (i < 4)
 			fill(good[0], (int)i * 60 - 60, (int)i * 60);
 	}
-	check(disk_is_sound(r->path) && !close(STDERR_FILENO));
+	check(file_is_sound(r->path) && !close(STDERR_FILENO));
 	check(open("/dev/null", O_WRONLY) == STDERR_FILENO);
 	for (at = 0; pread(fd, page, sizeof(page), at) == sizeof(page); at += 4096) {
 		snprintf(tap_note, sizeof(tap_note), "page %d: ", (int)(at / 4096));
@@ -1007,7 +1009,7 @@ static void e7_a_compaction_takes_small_commits_and_survives_a_crash_after_each(
 	size = disk_size(r->store->disk);
 	for (i = 0; !i || store_can_purge(r->store); i++) {
 		replica_commit(r);
-		check(i < 100 && commit_agrees(r, model) && disk_is_sound(r->path));
+		check(i < 100 && commit_agrees(r, model) && file_is_sound(r->path));
 		if (i == 1)
 			replica_reopen(r);
 		check(disk_is_marked(r->store->disk) == disk_has_discarded(r->store->disk));
@@ -1081,7 +1083,7 @@ static void e17_the_file_has_the_state_of_its_position_whichever_attempts_fail(v
 		if (i % 50)
 			continue;
 		replica_reopen(r);
-		check(r->last.instance == flushed->last.instance && disk_is_sound(r->path));
+		check(r->last.instance == flushed->last.instance && file_is_sound(r->path));
 		check(disk_is_marked(r->store->disk) || !disk_has_discarded(r->store->disk));
 	}
 	check(at_stops > 3 && lacks > 3);
@@ -1193,7 +1195,7 @@ static void e7_a_copy_of_the_file_follows_a_compaction(void)
 		disk_pack(r->store->disk, &p);
 		disk_settle(r->store->disk);
 	}
-	check(p.complete && disk_is_sound(copy->path));
+	check(p.complete && file_is_sound(copy->path));
 	env_put(p.env);
 	replica_reopen(copy);
 	check(replicas_agree(r, copy));
@@ -1262,7 +1264,7 @@ static void e17_the_check_of_a_file_does_not_fork(void)
 	struct replica *r = begin_with_keys(1, 1);
 
 	replica_commit(r);
-	check(!pthread_atfork(count_fork, NULL, NULL) && disk_is_sound(r->path) && !forks);
+	check(!pthread_atfork(count_fork, NULL, NULL) && file_is_sound(r->path) && !forks);
 }
 
 static void e16_a_hold_keeps_no_more_than_the_quota(void)

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What the data directory remembers beside the store: that it is outvoted, and the last repair. */
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "server.h"
+
+#define OUTVOTED	"store.mdb.outvoted"	/* an empty file */
+#define DAMAGED		"store.mdb.damaged"	/* a link to the file that a repair has replaced */
+#define KEPT		"store.mdb.old"		/* the name of that file begins so */
+
+static int directory = -1;
+static uint64_t repairs;	/* atomic */
+
+void marks_set_directory(int fd)
+{
+	directory = fd;
+}
+
+/* Another error does not show that the mark is gone. */
+bool marks_say_outvoted(void)
+{
+	return !faccessat(directory, OUTVOTED, F_OK, 0) || errno != ENOENT;
+}
+
+bool marks_set_outvoted(void)
+{
+	int fd;
+
+	if (!faccessat(directory, OUTVOTED, F_OK, 0))
+		return true;
+	fd = openat(directory, OUTVOTED, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	return fd >= 0 && !close(fd) && !fsync(directory);
+}
+
+void marks_clear_outvoted(void)
+{
+	if (!unlinkat(directory, OUTVOTED, 0))
+		fsync(directory);
+}
+
+void marks_note_repair(const char *kept)
+{
+	__atomic_add_fetch(&repairs, 1, __ATOMIC_RELAXED);
+	if (!kept)
+		return;
+	unlinkat(directory, DAMAGED, 0);
+	if (symlinkat(strrchr(kept, '/') + 1, directory, DAMAGED))
+		say("cannot link %s to %s: %m", DAMAGED, kept);
+}
+
+uint64_t marks_count_repairs(void)
+{
+	return __atomic_load_n(&repairs, __ATOMIC_RELAXED);
+}
+
+/* The link goes with its file, because a later file of that name may be no damaged one. */
+const char *marks_find_damaged(void)
+{
+	static char name[NAME_MAX + 1];
+	const ssize_t length = readlinkat(directory, DAMAGED, name, sizeof(name) - 1);
+
+	if (length < 0)
+		return NULL;
+	name[length] = '\0';
+	if (strncmp(name, KEPT, strlen(KEPT)) || strchr(name, '/'))
+		return NULL;
+	if (!faccessat(directory, name, F_OK, 0) || errno != ENOENT)
+		return name;
+	unlinkat(directory, DAMAGED, 0);
+	return NULL;
+}
+
+void marks_delete_damaged(void)
+{
+	const char *name = marks_find_damaged();
+
+	if (name && !unlinkat(directory, name, 0))
+		say("deleted %s, which an earlier repair has replaced", name);
+}

@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Connects the decisions of store/audit.h to the log, the scrub's thread and the files. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "server.h"
+#include "store/audit.h"
+
+#define NAME_SHOWN	200	/* bytes of a damaged key */
+
+static struct audit audit;
+static struct paxosnl_scrub plan;
+static bool has_plan;
+static bool is_submitting;
+static bool wants_rebuild;
+static bool is_overdue;
+static uint64_t failures;	/* &damage.count at the start of the scrub */
+static uint64_t requested;	/* the last request that the audit knows of */
+static const char *kept;	/* see marks_find_damaged() */
+
+/* The scrub that runs, or has ended last. */
+static struct {
+	uint64_t request;
+	uint64_t total;
+	bool has_passed;
+	bool is_unreported;	/* it has ended, and "group scrub" waits for its comparison */
+} last;
+
+/* What the server's log and the node have been told. */
+static struct {
+	bool is_damaged, is_quarantined;
+	struct place damaged_at;
+	uint64_t differing;
+	uint64_t agreed_at;
+} told;
+
+static bool is_damaged(void)
+{
+	return disk_is_damaged(server.store->disk);
+}
+
+/* E14: a value that waits for a quorum might be the first after a recovery, and has no clock. */
+static struct audit_view look(void)
+{
+	return (struct audit_view){
+		.now = server.now, .interval = plan.interval * 1000, .node = server.info.node,
+		.members = server.info.members, .voters = server.info.voters,
+		.servers = servers_below(server.store, FORMAT_RETIRED) & server.info.members,
+		.size = (uint64_t)store_used(server.store), .is_live = server.is_current,
+		.may_submit = server.is_current && !is_submitting && reads_silence() < SECOND,
+		.is_damaged = is_damaged(), .can_rebuild = is_damaged() && !load_coming_shortage(),
+	};
+}
+
+static void print_nodes(char *text, size_t size, uint64_t nodes)
+{
+	size_t length = (size_t)snprintf(text, size, nodes & (nodes - 1) ? "nodes" : "node");
+	const char *comma = "";
+
+	for (; nodes && length < size; nodes &= nodes - 1, comma = ",")
+		length += (size_t)snprintf(text + length, size - length, "%s %d", comma,
+					   __builtin_ctzll(nodes) + 1);
+}
+
+const char *scrub_name_differing(void)
+{
+	static char text[80];
+
+	print_nodes(text, sizeof(text), told.differing);
+	return told.differing ? text : NULL;
+}
+
+/* If no copy is intact, the operator can still write that key anew. */
+static void name_damaged_key(struct place at)
+{
+	const struct key *k = key_changed_at(server.store, at);
+	struct buffer name = { NULL };
+
+	if (!k)
+		return;
+	json_add_string(&name, (struct bytes){ k->name, MIN(k->length, NAME_SHOWN) });
+	say("the damaged record is that of the key %.*s at revision %" PRId64, (int)name.length,
+	    name.data, at.revision);
+	buffer_free(&name);
+}
+
+static void follow_damage(const struct audit_view *v)
+{
+	const struct damage damage = disk_damage(server.store->disk);
+
+	if (damage.why && !told.is_damaged)
+		audit_note_damage(&audit, v);
+	else if (!damage.why && told.is_damaged)
+		say("%s: the store has passed a scrub again", server.options.group);
+	if (damage.at.revision && place_compare(damage.at, told.damaged_at))
+		name_damaged_key(damage.at);
+	told.is_damaged = damage.why;
+	told.damaged_at = damage.at;
+}
+
+/* E21: no call gets another byte of an outvoted store. */
+static void follow_verdict(const struct audit_view *v)
+{
+	const char *group = server.options.group;
+	const uint64_t differing = audit_differing(&audit, v);
+	const bool is_news = differing != told.differing;
+
+	told.differing = differing;
+	server.counts.differing = (uint64_t)__builtin_popcountll(differing);
+	if (is_news && differing)
+		say("%s: the store differs from that of %s", group, scrub_name_differing());
+	if (audit.agreed_at != told.agreed_at)
+		server.counts.agreed_at = clock_real();
+	told.agreed_at = audit.agreed_at;
+	if (audit.is_outvoted == server.is_outvoted)
+		return;
+	server.is_outvoted = audit.is_outvoted;
+	say("%s: %s", group, server.is_outvoted ?
+	    "a majority of the voters has another store, so this server stops serving" :
+	    "a majority of the voters has the same store again");
+	if (!server.is_outvoted)
+		return marks_clear_outvoted();
+	server.serving = false;
+	calls_fail(ERR_OUTVOTED);
+	watches_end();
+	marks_set_outvoted();
+	files_quarantine();
+}
+
+static void follow_quarantine(void)
+{
+	if (server.is_outvoted && !marks_set_outvoted())
+		group_complain("cannot note in the data directory that the store is outvoted");
+	if (files_are_quarantined())
+		files_quarantine();
+	else if (told.is_quarantined && !commit_is_writing())
+		files_report();
+	told.is_quarantined = files_are_quarantined();
+}
+
+static void end_scrub(struct scrub_result result)
+{
+	struct audit_view v;
+
+	if (result.outcome == SCRUB_INTACT)
+		disk_forget_damage(server.store->disk, failures);
+	if (result.outcome != SCRUB_CANCELLED) {
+		server.counts.scrubs++;
+		server.counts.scrubbed_at = clock_real();
+	}
+	last.has_passed = result.outcome == SCRUB_INTACT;
+	last.is_unreported = true;
+	v = look();
+	follow_damage(&v);
+	if (audit_end_scrub(&audit, &v, result) == AUDIT_REWRITE && !files_are_packing())
+		files_rewrite_damaged();
+	follow_verdict(&v);
+}
+
+/* LMDB reuses no page during a scrub, so the file may grow. */
+static bool lacks_room(void)
+{
+	return room_shortage() || files_lack();
+}
+
+static void begin_scrub(void)
+{
+	struct store *s = server.store;
+	const bool has_store = server.is_current || files_position().instance;
+	struct frozen *f = has_store && !lacks_room() ? store_freeze(s) : NULL;
+
+	last.request = requested;
+	last.total = 2 * (uint64_t)store_used(s) + 1;
+	last.is_unreported = false;
+	failures = disk_damage(s->disk).count;
+	if (f)
+		scrubber_start(f);
+	else
+		end_scrub((struct scrub_result){ SCRUB_CANCELLED });
+}
+
+void scrub_apply(uint64_t instance, struct bytes value)
+{
+	const struct audit_view v = look();
+	const enum audit_action action = audit_apply(&audit, &v, instance, value);
+
+	wants_rebuild |= action == AUDIT_REBUILD;
+	if (action == AUDIT_SCRUB)
+		begin_scrub();
+	follow_verdict(&v);
+}
+
+bool scrub_wants_rebuild(void)
+{
+	return wants_rebuild;
+}
+
+static void submitted(const struct paxosnl_receipt *receipt, void *unused)
+{
+	(void)receipt;
+	(void)unused;
+	is_submitting = false;
+}
+
+static void step_audit(const struct audit_view *v)
+{
+	uint8_t value[AUDIT_SIZE];
+	const enum audit_action action = audit_step(&audit, v, value);
+
+	if (action == AUDIT_SCRUB)
+		begin_scrub();
+	if (action != AUDIT_SUBMIT)
+		return;
+	is_submitting = !paxosnl_log_submit(server.log, TOPIC, value, sizeof(value), submitted,
+					    NULL);
+	server.has_work = true;
+}
+
+/* The loop pays nothing for this: its counters show whether the last tick has had work. */
+static void pace_scrubber(void)
+{
+	static uint64_t seen;
+	const uint64_t work = server.counts.received + calls_sent() +
+			      (uint64_t)server.store->state.revision;
+
+	scrubber_yield(work != seen);
+	seen = work;
+	if (lacks_room())
+		scrubber_cancel();
+}
+
+static enum paxosnl_scrub_result result_of_last(void)
+{
+	if (scrub_finds_damage())
+		return PAXOSNL_SCRUB_DAMAGED;
+	if (server.is_outvoted || told.differing)
+		return PAXOSNL_SCRUB_DIFFERS;
+	return last.has_passed ? PAXOSNL_SCRUB_INTACT : PAXOSNL_SCRUB_SKIPPED;
+}
+
+/* No command waits for a request that is older than the server. */
+static void exchange_plan(const struct audit_view *v)
+{
+	if (last.is_unreported && (is_damaged() || audit_is_settled(&audit, v))) {
+		last.is_unreported = false;
+		plan.served = last.request;
+		plan.result = result_of_last();
+	}
+	plan.size = sizeof(plan);
+	plan.total = audit.is_scrubbing || last.is_unreported ? last.total : 0;
+	plan.done = audit.is_scrubbing ? MIN(scrubber_progress(), plan.total - 1) : plan.total;
+	if (paxosnl_log_scrub(server.log, &plan))
+		return group_complain(paxosnl_log_error(server.log));
+	if (has_plan && plan.request != requested)
+		audit_request(&audit, v);
+	has_plan = true;
+	requested = plan.request;
+}
+
+void scrub_tick(void)
+{
+	struct audit_view v = look();
+	struct scrub_result result;
+
+	exchange_plan(&v);
+	pace_scrubber();
+	if (scrubber_collect(false, &result))
+		end_scrub(result);
+	v = look();
+	follow_damage(&v);
+	follow_verdict(&v);
+	follow_quarantine();
+	step_audit(&v);
+	kept = marks_find_damaged();
+	is_overdue = audit_is_overdue(&audit, &v);
+}
+
+void scrub_stop(void)
+{
+	struct scrub_result result;
+
+	scrubber_cancel();
+	if (scrubber_collect(true, &result))
+		end_scrub(result);
+}
+
+void scrub_detach(void)
+{
+	scrub_stop();
+	is_submitting = false;
+}
+
+void scrub_begin(void)
+{
+	const struct audit_view v = look();
+
+	server.is_outvoted = files_position().instance && marks_say_outvoted();
+	if (server.is_outvoted)
+		say("%s: the store is outvoted, and serves when a majority of the voters agrees with it",
+		    server.options.group);
+	audit_begin(&audit, &v, server.is_outvoted);
+	if (files_are_repairing())
+		audit_note_rebuild(&audit);
+	wants_rebuild = false;
+	told.is_damaged = false;
+	told.damaged_at = (struct place){ 0 };
+}
+
+bool scrub_finds_damage(void)
+{
+	return server.store && (is_damaged() || files_are_repairing());
+}
+
+const char *scrub_name_repaired(void)
+{
+	return kept;
+}
+
+bool scrub_is_overdue(void)
+{
+	return is_overdue;
+}

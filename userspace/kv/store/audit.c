@@ -1,0 +1,410 @@
+// SPDX-License-Identifier: GPL-2.0
+/* See audit.h. Documentation/spec/kv.rst has the format of the values. */
+#include "audit.h"
+
+#define METHOD		1		/* of the digest; others are not compared */
+#define PATIENCE	(5 * SECOND)	/* for an own value, and beyond the own scrub for a TELL */
+#define SLOWER		4		/* so many times longer may another server's scrub take */
+#define STAGGER		(SECOND / 4)	/* between two members, so that mostly one asks */
+#define PAUSE_MIN	(2 * SECOND)
+#define PAUSE_MAX	(3600 * SECOND)
+#define STALE_ROUNDS	3
+#define STALE_MIN	(3600 * SECOND)
+#define CLAIM_TIME	(60 * SECOND)	/* and a second for each CLAIM_RATE bytes */
+#define CLAIM_RATE	(10 * MIB)
+
+enum verb { ASK = 1, TELL, CLAIM };
+enum flag { IS_URGENT = 1, HAS_DIGEST = 2, IS_SOURCE = 4 };
+
+struct message {
+	unsigned int node;
+	uint8_t verb, flags, method;
+	uint64_t instance;	/* of the round; 0 in a CLAIM that is only a notice */
+	uint64_t digest;
+};
+
+static uint64_t bit_of(unsigned int node)
+{
+	return 1ULL << (node - 1);
+}
+
+static void encode(uint8_t value[AUDIT_SIZE], struct message m)
+{
+	const uint8_t head[] = { 1, VALUE_AUDIT, (uint8_t)m.node, m.verb, m.flags, METHOD };
+
+	memcpy(value, head, sizeof(head));
+	number_put(value + sizeof(head), m.instance, 8);
+	number_put(value + sizeof(head) + 8, m.digest, 8);
+}
+
+/* A later release may append fields. */
+static bool decode(struct bytes value, struct message *m)
+{
+	const uint8_t *b = value.data;
+
+	if (value.length < AUDIT_SIZE || !b[2] || b[2] > NODES_MAX)
+		return false;
+	*m = (struct message){ b[2], b[3], b[4], b[5], number_get(b + 6, 8), number_get(b + 14, 8) };
+	return true;
+}
+
+static void want(struct audit *a, uint64_t time)
+{
+	a->wanted_at = MIN(a->wanted_at ? : time, time);
+}
+
+/* A request and the claims of others outlast the store. */
+void audit_begin(struct audit *a, const struct audit_view *v, bool is_outvoted)
+{
+	struct audit next = {
+		.active_at = v->now, .heard_at = v->now, .begun_at = v->now, .is_new = true,
+		.is_requested = a->is_requested, .is_outvoted = is_outvoted,
+		.agreed_at = a->agreed_at,
+	};
+
+	memcpy(next.rebuilds_until, a->rebuilds_until, sizeof(next.rebuilds_until));
+	*a = next;
+	if (is_outvoted || a->is_requested)
+		want(a, v->now);
+}
+
+void audit_request(struct audit *a, const struct audit_view *v)
+{
+	a->is_requested = true;
+	want(a, v->now);
+}
+
+void audit_note_damage(struct audit *a, const struct audit_view *v)
+{
+	if (!a->is_scrubbing)
+		want(a, v->now + a->pause);
+}
+
+void audit_note_rebuild(struct audit *a)
+{
+	a->owes_notice = true;
+}
+
+/* A fault that stays must not keep all disks busy. */
+static void want_again(struct audit *a, const struct audit_view *v)
+{
+	a->pause = MIN(MAX(2 * a->pause, MAX(PAUSE_MIN, SLOWER * a->scrub_time)), PAUSE_MAX);
+	want(a, v->now + a->pause);
+}
+
+static uint64_t nodes_with(const struct round *r, uint64_t nodes, uint64_t digest)
+{
+	uint64_t same = 0;
+	unsigned int node;
+
+	for (node = 1; node <= NODES_MAX; node++)
+		if (nodes & r->with_digest & bit_of(node) && r->digests[node - 1] == digest)
+			same |= bit_of(node);
+	return same;
+}
+
+static bool is_majority(const struct audit_view *v, uint64_t nodes)
+{
+	return 2 * __builtin_popcountll(nodes & v->voters) > __builtin_popcountll(v->voters);
+}
+
+/* Does a majority of the voters have one digest among @nodes? */
+static bool has_majority(const struct round *r, const struct audit_view *v, uint64_t nodes)
+{
+	unsigned int node;
+
+	for (node = 1; node <= NODES_MAX; node++)
+		if (nodes & r->with_digest & bit_of(node) &&
+		    is_majority(v, nodes_with(r, nodes, r->digests[node - 1])))
+			return true;
+	return false;
+}
+
+/*
+ * E21. The own digest comes from memory, because a TELL in this node's name may be that of an
+ * earlier store. Only @news are compared anew, so an old round does not undo a later one.
+ */
+static void judge(struct audit *a, const struct audit_view *v, const struct round *r, uint64_t news)
+{
+	const uint64_t self = bit_of(v->node), others = r->with_digest & v->members & ~self;
+	const uint64_t same = nodes_with(r, others, r->own);
+
+	if (!r->has_own)
+		return;
+	a->differing = (a->differing & ~(news & same)) | (news & others & ~same);
+	if (r->instance < a->judged)
+		return;
+	if (is_majority(v, same | self)) {
+		a->judged = r->instance;
+		a->is_outvoted = false;
+		a->agreed_at = v->now;
+	} else if (has_majority(r, v, others & ~same)) {
+		if (!a->is_outvoted)
+			want_again(a, v);
+		a->judged = r->instance;
+		a->is_outvoted = true;
+	} else if (same && same == others) {
+		a->agreed_at = v->now;
+	}
+}
+
+static struct round *find_round(struct audit *a, uint64_t instance)
+{
+	struct round *r;
+
+	for (r = a->rounds; instance && r < a->rounds + AUDIT_ROUNDS; r++)
+		if (r->instance == instance)
+			return r;
+	return NULL;
+}
+
+/* A slow server keeps its own round, however many others pass meanwhile. */
+static struct round *add_round(struct audit *a, const struct audit_view *v, uint64_t instance)
+{
+	struct round *r, *oldest = NULL;
+
+	for (r = a->rounds; r < a->rounds + AUDIT_ROUNDS; r++)
+		if (r != a->joined && (!oldest || r->instance < oldest->instance))
+			oldest = r;
+	*oldest = (struct round){ instance, v->now };
+	a->latest = oldest;
+	return oldest;
+}
+
+static enum audit_action begin_scrub(struct audit *a, const struct audit_view *v, struct round *r)
+{
+	a->joined = r;
+	a->is_scrubbing = true;
+	a->scrub_began_at = v->now;
+	a->is_requested = false;
+	a->wanted_at = 0;
+	if (r) {
+		a->is_new = false;
+		a->asked_at = 0;
+		a->owed = 0;
+	}
+	return AUDIT_SCRUB;
+}
+
+static enum audit_action take_ask(struct audit *a, const struct audit_view *v, uint64_t instance,
+				  const struct message *m)
+{
+	struct round *r = add_round(a, v, instance);
+
+	if (m->node == v->node)
+		a->asked_at = 0;
+	if (!v->is_live || a->claimed_at || (!v->interval && !(m->flags & IS_URGENT)))
+		return AUDIT_NOTHING;
+	if (!a->is_scrubbing)
+		return begin_scrub(a, v, r);
+	a->owed |= bit_of(m->node) & ~bit_of(v->node);
+	return AUDIT_NOTHING;
+}
+
+static void take_tell(struct audit *a, const struct audit_view *v, const struct message *m)
+{
+	struct round *r = find_round(a, m->instance), *later;
+	const uint64_t node = bit_of(m->node);
+
+	for (later = a->rounds; later < a->rounds + AUDIT_ROUNDS; later++)
+		if (later->instance > m->instance)
+			later->busy |= node;
+	if (!r || r->told & node)
+		return;
+	r->told |= node;
+	if (r == a->joined)
+		a->owed &= ~node;
+	if (m->flags & IS_SOURCE)
+		r->sources |= node;
+	if (!(m->flags & HAS_DIGEST) || m->method != METHOD)
+		return;
+	r->with_digest |= node;
+	r->digests[m->node - 1] = m->digest;
+	judge(a, v, r, node);
+}
+
+static bool other_rebuilds(const struct audit *a, const struct audit_view *v, unsigned int node)
+{
+	unsigned int other;
+
+	for (other = 1; other <= NODES_MAX; other++)
+		if (other != node && v->members & bit_of(other) &&
+		    a->rebuilds_until[other - 1] > v->now)
+			return true;
+	return false;
+}
+
+/* E20: the log orders the claims. One ends with the next value of its server, or after a time. */
+static enum audit_action take_claim(struct audit *a, const struct audit_view *v,
+				    const struct message *m)
+{
+	const bool is_own = m->node == v->node && a->claimed_at && m->instance == a->considered;
+
+	if (is_own)
+		a->claimed_at = 0;
+	if (m->instance && other_rebuilds(a, v, m->node))
+		return AUDIT_NOTHING;
+	a->rebuilds_until[m->node - 1] = v->now + CLAIM_TIME + v->size / CLAIM_RATE * SECOND;
+	return is_own && v->is_damaged ? AUDIT_REBUILD : AUDIT_NOTHING;
+}
+
+enum audit_action audit_apply(struct audit *a, const struct audit_view *v, uint64_t instance,
+			      struct bytes value)
+{
+	struct message m;
+
+	if (!decode(value, &m))
+		return AUDIT_NOTHING;
+	if (m.verb == CLAIM)
+		return take_claim(a, v, &m);
+	if (m.verb != ASK && m.verb != TELL)
+		return AUDIT_NOTHING;
+	a->rebuilds_until[m.node - 1] = 0;
+	/* Rounds that this server takes no part in must not put its own scrub off. */
+	if (v->is_live)
+		a->active_at = v->now;
+	if (m.verb == ASK)
+		return take_ask(a, v, instance, &m);
+	take_tell(a, v, &m);
+	return AUDIT_NOTHING;
+}
+
+enum audit_action audit_end_scrub(struct audit *a, const struct audit_view *v,
+				  struct scrub_result result)
+{
+	const bool has_digest = result.outcome == SCRUB_INTACT || result.outcome == SCRUB_CACHED;
+	struct round *r = a->joined;
+	struct message m = { v->node, TELL, .digest = result.digest };
+
+	a->is_scrubbing = false;
+	a->active_at = v->now;
+	if (has_digest)
+		a->scrub_time = v->now - a->scrub_began_at;
+	if (r) {
+		r->has_own = has_digest;
+		r->own = result.digest;
+		judge(a, v, r, UINT64_MAX);
+		m.instance = r->instance;
+		m.flags = has_digest ? HAS_DIGEST : 0;
+		if (result.outcome == SCRUB_INTACT && !v->is_damaged && !a->is_outvoted)
+			m.flags |= IS_SOURCE;
+		encode(a->tell, m);
+	}
+	if (v->is_damaged || a->is_outvoted)
+		want_again(a, v);
+	else
+		a->pause /= 2;
+	if (result.outcome != SCRUB_CACHED)
+		return AUDIT_NOTHING;
+	a->considered = m.instance;
+	return AUDIT_REWRITE;
+}
+
+static bool is_complete(const struct audit *a, const struct audit_view *v, const struct round *r)
+{
+	return !(v->servers & ~(r->told | r->busy | bit_of(v->node))) ||
+	       v->now >= r->began_at + PATIENCE + (SLOWER + 1) * a->scrub_time;
+}
+
+/* The helper may take any source, so a rebuild must not decide between two that differ. */
+static bool has_source(const struct round *r, const struct audit_view *v)
+{
+	const uint64_t sources = r->sources & v->members & ~bit_of(v->node);
+	const uint64_t compared = sources & r->with_digest;
+
+	if (!compared)
+		return sources;
+	return has_majority(r, v, compared) ||
+	       nodes_with(r, compared, r->digests[__builtin_ctzll(compared)]) == compared;
+}
+
+/* E20: only a round that this server has failed itself shows that a copy has just passed. */
+static bool may_claim(const struct audit *a, const struct audit_view *v)
+{
+	const struct round *r = a->joined;
+
+	if (!v->is_damaged || !v->can_rebuild || a->is_outvoted || !r)
+		return false;
+	if (r->instance == a->considered || !is_complete(a, v, r))
+		return false;
+	return has_source(r, v) && !other_rebuilds(a, v, v->node);
+}
+
+/* Returns true if a routine round is due, @wait after the last one. */
+static bool is_turn(const struct audit *a, const struct audit_view *v, uint64_t wait)
+{
+	const uint64_t rank = (uint64_t)__builtin_popcountll(v->members & (bit_of(v->node) - 1));
+
+	return v->interval && v->now >= a->active_at + wait + rank * STAGGER;
+}
+
+static enum audit_action submit(uint8_t value[AUDIT_SIZE], struct message m)
+{
+	encode(value, m);
+	return AUDIT_SUBMIT;
+}
+
+/* If the log takes no ASK, a server still scrubs its own file. */
+static enum audit_action ask(struct audit *a, const struct audit_view *v, uint8_t value[AUDIT_SIZE])
+{
+	const bool is_urgent = a->wanted_at && v->now >= a->wanted_at;
+	const bool needs_scrub = is_urgent || is_turn(a, v, v->interval);
+	const bool needs_round = (a->is_new && v->interval) ||
+				 (a->owed & v->members && is_turn(a, v, 0));
+
+	if (a->is_scrubbing)
+		return AUDIT_NOTHING;
+	if (needs_scrub && v->now >= a->heard_at + PATIENCE)
+		return begin_scrub(a, v, NULL);
+	if (!(needs_scrub || needs_round) || !v->may_submit)
+		return AUDIT_NOTHING;
+	if (a->asked_at && v->now < a->asked_at + PATIENCE)
+		return AUDIT_NOTHING;
+	if (a->latest && !is_complete(a, v, a->latest))
+		return AUDIT_NOTHING;
+	a->asked_at = v->now;
+	return submit(value, (struct message){ v->node, ASK, is_urgent ? IS_URGENT : 0 });
+}
+
+enum audit_action audit_step(struct audit *a, const struct audit_view *v, uint8_t value[AUDIT_SIZE])
+{
+	if (v->may_submit && !a->asked_at)
+		a->heard_at = v->now;
+	if (a->owes_notice) {
+		a->owes_notice = false;
+		return submit(value, (struct message){ v->node, CLAIM });
+	}
+	/* Any further value of this server would end its claim. */
+	if (a->claimed_at && v->now < a->claimed_at + PATIENCE)
+		return AUDIT_NOTHING;
+	a->claimed_at = 0;
+	if (v->may_submit && a->tell[0]) {
+		memcpy(value, a->tell, AUDIT_SIZE);
+		a->tell[0] = 0;
+		return AUDIT_SUBMIT;
+	}
+	if (!v->may_submit || a->is_scrubbing || a->asked_at || !may_claim(a, v))
+		return ask(a, v, value);
+	a->considered = a->joined->instance;
+	a->claimed_at = v->now;
+	return submit(value, (struct message){ v->node, CLAIM, .instance = a->considered });
+}
+
+uint64_t audit_differing(const struct audit *a, const struct audit_view *v)
+{
+	return a->differing & v->members;
+}
+
+bool audit_is_overdue(const struct audit *a, const struct audit_view *v)
+{
+	const uint64_t stale = MAX(STALE_ROUNDS * v->interval, STALE_MIN);
+
+	if (!v->interval || !(v->servers & ~bit_of(v->node)))
+		return false;
+	return v->now >= MAX(a->agreed_at, a->begun_at) + stale;
+}
+
+bool audit_is_settled(const struct audit *a, const struct audit_view *v)
+{
+	return !a->is_scrubbing && (!a->joined || is_complete(a, v, a->joined));
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Checks of a file's pages, for which the records do not matter. */
+#ifndef KV_PAGES_H
+#define KV_PAGES_H
+
+#include "file.h"
+
+/* The pages of one commit. */
+struct pages {
+	MDB_txn *txn;
+	size_t size;		/* of a page */
+	size_t count;
+	size_t used;		/* by the two trees */
+	uint8_t *is_free;	/* for each page; the caller frees it */
+};
+
+/* Each returns NULL, or says how the file is damaged. @count is 0 if it is not known. */
+const char *pages_read(struct pages *p, const struct disk *d, MDB_txn *txn, size_t count);
+/* Compares the used pages on the disk with their copies in the page cache. */
+const char *pages_compare(const struct pages *p, scrub_pace pace, void *data);
+
+#endif /* KV_PAGES_H */
