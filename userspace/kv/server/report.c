@@ -11,7 +11,7 @@
 enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, STALL, CORRUPT, FULL, SHORT_OF_ROOM,
 	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, OUT_OF_DATE, NEAR_EXPIRY,
-	DAMAGED, REBUILDING, OUTVOTED, DIFFERENT, REPAIRED, UNCOMPARED,
+	DAMAGED, REBUILDING, VERIFYING, OUTVOTED, DIFFERENT, REPAIRED, UNCOMPARED,
 };
 
 static const struct {
@@ -49,6 +49,9 @@ static const struct {
 	[REBUILDING] = { PAXOSNL_HEALTH_FAULT,
 		"does not serve until an intact copy has replaced the damaged store.mdb in ",
 		"wait; if this lasts, start the other servers, or see \"A damaged store\" in paxos-kv(8)"
+	},
+	[VERIFYING] = { PAXOSNL_HEALTH_FAULT, "has replaced a damaged store, and verifies the new one",
+		"wait until its scrub has ended"
 	},
 	[OUTVOTED] = { PAXOSNL_HEALTH_FAULT,
 		"does not serve, because a majority of the voters has another store than that in ",
@@ -125,6 +128,8 @@ static enum state state_of(const char *trouble)
 		return STALL;
 	if (server.counts.differing)
 		return DIFFERENT;
+	if (scrub_verifies_repair())
+		return VERIFYING;
 	if (has_alarm(KV__ALARM__TYPE__CORRUPT))
 		return CORRUPT;
 	if (has_alarm(KV__ALARM__TYPE__NOSPACE))

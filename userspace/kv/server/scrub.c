@@ -14,6 +14,7 @@ static bool has_plan;
 static bool is_submitting;
 static bool wants_rebuild;
 static bool is_overdue;
+static bool is_unverified;	/* the store has replaced a damaged one, and has had no scrub */
 static uint64_t failures;	/* &damage.count at the start of the scrub */
 static uint64_t requested;	/* the last request that the audit knows of */
 static const char *kept;	/* see marks_find_damaged() */
@@ -22,6 +23,7 @@ static const char *kept;	/* see marks_find_damaged() */
 static struct {
 	uint64_t request;
 	uint64_t total;
+	bool has_store;
 	bool has_passed;
 	bool is_unreported;	/* it has ended, and "group scrub" waits for its comparison */
 } last;
@@ -166,9 +168,10 @@ static bool lacks_room(void)
 static void begin_scrub(void)
 {
 	struct store *s = server.store;
-	const bool has_store = server.is_current || files_position().instance;
-	struct frozen *f = has_store && !lacks_room() ? store_freeze(s) : NULL;
+	struct frozen *f;
 
+	last.has_store = server.is_current || files_position().instance;
+	f = last.has_store && !lacks_room() ? store_freeze(s) : NULL;
 	last.request = requested;
 	last.total = 2 * (uint64_t)store_used(s) + 1;
 	last.is_unreported = false;
@@ -245,6 +248,7 @@ static void exchange_plan(const struct audit_view *v)
 		last.is_unreported = false;
 		plan.served = last.request;
 		plan.result = result_of_last();
+		is_unverified &= !last.has_store;
 	}
 	plan.size = sizeof(plan);
 	plan.total = audit.is_scrubbing || last.is_unreported ? last.total : 0;
@@ -301,6 +305,10 @@ void scrub_begin(void)
 	audit_begin(&audit, &v, server.is_outvoted);
 	if (files_are_repairing())
 		audit_note_rebuild(&audit);
+	is_unverified |= files_are_repairing();
+	if (is_unverified)
+		audit_request(&audit, &v);
+	last.has_store = false;
 	wants_rebuild = false;
 	told.is_damaged = false;
 	told.damaged_at = (struct place){ 0 };
@@ -309,6 +317,11 @@ void scrub_begin(void)
 bool scrub_finds_damage(void)
 {
 	return server.store && (is_damaged() || files_are_repairing());
+}
+
+bool scrub_verifies_repair(void)
+{
+	return is_unverified;
 }
 
 const char *scrub_name_repaired(void)

@@ -113,6 +113,8 @@ void scrub_detach(void);
 bool scrub_wants_rebuild(void);
 /* The file is damaged, and no other has taken its place yet. */
 bool scrub_finds_damage(void);
+/* Another has, and its first scrub has not ended. */
+bool scrub_verifies_repair(void);
 /* These return NULL if there are no differing nodes, and no file that a repair has replaced. */
 const char *scrub_name_differing(void);
 const char *scrub_name_repaired(void);
