@@ -58,6 +58,7 @@ paxos-core := \
 	kmod/core/request/question.o \
 	kmod/core/request/tally.o \
 	kmod/core/request/transmit.o \
+	kmod/core/state/divergence.o \
 	kmod/core/state/log.o \
 	kmod/core/state/membership.o \
 	kmod/core/state/outbox.o \

@@ -164,6 +164,8 @@ static void store_report_read(struct paxos_group *group, int err)
 	if (old)
 		pr_err("group %s: the journal is an old copy, so this node does not vote\n",
 		       group->name);
+	if (!err && READ_ONCE(group->core.divergence.marked))
+		pr_err("group %s: the logs have diverged before this start\n", group->name);
 	rcu_read_lock();
 	if (!READ_ONCE(group->dead)) {
 		paxos_notify_group(group);

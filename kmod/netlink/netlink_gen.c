@@ -346,8 +346,14 @@ static const struct nla_policy paxos_group_scrub_nl_policy[PAXOS_A_GROUP_NAME + 
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 };
 
+/* PAXOS_CMD_GROUP_CLEAR - do */
+static const struct nla_policy paxos_group_clear_nl_policy[PAXOS_A_GROUP_NAME + 1] = {
+	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+};
+
 /* Ops table for paxos */
-const struct genl_ops paxos_nl_ops[37] = {
+const struct genl_ops paxos_nl_ops[38] = {
 	{
 		.cmd		= PAXOS_CMD_GROUP_GET,
 		.doit		= paxos_nl_group_get_doit,
@@ -606,6 +612,13 @@ const struct genl_ops paxos_nl_ops[37] = {
 		.cmd		= PAXOS_CMD_GROUP_SCRUB,
 		.doit		= paxos_nl_group_scrub_doit,
 		.policy		= paxos_group_scrub_nl_policy,
+		.maxattr	= PAXOS_A_GROUP_NAME,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_GROUP_CLEAR,
+		.doit		= paxos_nl_group_clear_doit,
+		.policy		= paxos_group_clear_nl_policy,
 		.maxattr	= PAXOS_A_GROUP_NAME,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},

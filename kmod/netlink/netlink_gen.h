@@ -13,7 +13,7 @@
 #include <linux/paxos.h>
 
 /* Ops table for paxos */
-extern const struct genl_ops paxos_nl_ops[37];
+extern const struct genl_ops paxos_nl_ops[38];
 
 int paxos_nl_group_get_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_group_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
@@ -61,5 +61,6 @@ int paxos_nl_entry_restore_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_leader_offer_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_leader_abstain_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_group_scrub_doit(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_group_clear_doit(struct sk_buff *skb, struct genl_info *info);
 
 #endif /* _LINUX_PAXOS_GEN_H */

@@ -14,6 +14,7 @@
 #include "core/member/encryption.h"
 #include "core/replica/catchup.h"
 #include "core/replica/rekey.h"
+#include "core/state/divergence.h"
 #include "core/state/reap.h"
 #include "group/group.h"
 #include "group/pernet.h"
@@ -299,6 +300,26 @@ static int put_state(struct sk_buff *skb, const struct paxos_group *group)
 	return put_queue_dropped(skb, group);
 }
 
+static int put_faults(struct sk_buff *skb, const struct paxos_group *group)
+{
+	const struct paxos_core *core = &group->core;
+	const struct paxos_divergence *d = &core->divergence;
+	const u32 faults = (d->marked ? PAXOS_FAULT_DIVERGED : 0) |
+			   (d->equivocated ? PAXOS_FAULT_EQUIVOCATION : 0) |
+			   (paxos_core_has_old_votes(core) ? PAXOS_FAULT_OLD_VOTES : 0);
+
+	if (faults && nla_put_u32(skb, PAXOS_A_GROUP_FAULTS, faults))
+		return -EMSGSIZE;
+	if (!d->marked)
+		return 0;
+	if (nla_put_u32(skb, PAXOS_A_GROUP_STANDING, paxos_divergence_standing(core)) ||
+	    paxos_nlmsg_put_instance(skb, group, PAXOS_A_GROUP_DIVERGED_AT, d->instance) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_MATCHING, paxos_divergence_matching(core)) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_DIFFERING, paxos_divergence_differing(core)))
+		return -EMSGSIZE;
+	return 0;
+}
+
 /* Returns the members that lack the newest key, judging by their HELLOs or authentication tags. */
 static u64 key_missing(const struct paxos_group *group)
 {
@@ -382,6 +403,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 			put_key(skb, group) ? :
 			put_encryption(skb, &group->core) ? :
 			put_state(skb, group) ? :
+			put_faults(skb, group) ? :
 			put_journal(skb, group) ? :
 			put_trimming(skb, group) ? :
 			put_scrub(skb, &group->scrub) ? :

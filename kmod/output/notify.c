@@ -335,6 +335,25 @@ static int send_to_owner(struct paxos_group *group, const struct paxos_note *not
 	return genlmsg_unicast(group->home->net, skb, (u32)note->owner);
 }
 
+static void log_alarm(const struct paxos_group *group, const struct paxos_note *note)
+{
+	static const char * const conflict[] = {
+		[PAXOS_ALARM_EQUIVOCATION] = "equivocation: two values at one ballot for",
+		[PAXOS_ALARM_DISAGREEMENT] = "the logs have diverged: two chosen values for",
+		[PAXOS_ALARM_DIVERGENCE] = "the logs have diverged: another running hash at",
+	};
+
+	if (note->news)
+		pr_err_ratelimited("group %s: %s instance %llu, from node %u\n", group->name,
+				   conflict[note->reason],
+				   paxos_group_number(group, note->instance), note->node);
+	if (note->reason == PAXOS_ALARM_JOURNAL_OLD)
+		pr_err("group %s: node %u has seen writes that the journal lacks, so this node does not vote%s\n",
+		       group->name, note->node,
+		       READ_ONCE(group->core.old_votes) ?
+		       "; it has voted already, so values may be lost" : "");
+}
+
 static int notify_one(struct paxos_group *group, const struct paxos_note *note)
 {
 	switch (note->type) {
@@ -348,9 +367,7 @@ static int notify_one(struct paxos_group *group, const struct paxos_note *note)
 		notify_decided(group, note);
 		return 0;
 	case PAXOS_NOTE_ALARM:
-		if (note->reason == PAXOS_ALARM_JOURNAL_OLD)
-			pr_err("group %s: node %u has seen writes that the journal lacks, so this node does not vote\n",
-			       group->name, note->node);
+		log_alarm(group, note);
 		paxos_notify_alarm(group, note);
 		return 0;
 	case PAXOS_NOTE_LEADER:

@@ -132,6 +132,7 @@ struct cluster_datagram {
  * @n_recorded: number of copies
  * @recording: copy each datagram that is sent
  * @foreign: set if the nodes have different keys; an unknown key then does not fail the test
+ * @diverged: set if the test makes the logs differ
  * @cut: broken links: if bit b of cut[a] is set, datagrams from node a + 1 to node b + 1 are lost
  * @losing: message types that are lost, bit t for type t
  * @loses: says whether a further message is lost; may be NULL
@@ -174,6 +175,7 @@ struct cluster {
 	u32 n_recorded;
 	bool recording;
 	bool foreign;
+	bool diverged;
 	u64 cut[CLUSTER_NODES];
 	u64 losing;
 	bool (*loses)(struct cluster *c, u8 to, struct paxos_out *out);

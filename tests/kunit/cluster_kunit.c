@@ -747,6 +747,8 @@ static void check_agreement(struct cluster *c, const struct cluster_node *node)
 	const struct paxos_log *log = &node->core.log;
 	u64 s;
 
+	if (c->diverged)
+		return;
 	for (s = log->trim + 1; s <= log->top && s < CLUSTER_LOGGED; s++) {
 		const struct paxos_slot *slot = paxos_log_find(log, s);
 

@@ -7,6 +7,7 @@
 #include "cluster.h"
 #include "core/journal/restore.h"
 #include "core/member/hold.h"
+#include "core/state/divergence.h"
 #include "core/types/digest.h"
 
 #define BLOCK		PAXOS_JOURNAL_BLOCK
@@ -1113,6 +1114,55 @@ static void old_journal_never_votes(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, prepare(b, 2, 4, false), PAXOS_REASON_NON_VOTING);
 }
 
+static void node_that_has_voted_with_an_old_journal_says_so(struct kunit *test)
+{
+	struct bed *early = new_bed(test), *late = new_bed(test);
+
+	KUNIT_ASSERT_EQ(test, crash(early), 0);
+	hello(early, 3, 0, 1000);
+	KUNIT_EXPECT_EQ(test, early->core->hold, PAXOS_HOLD_OLD);
+	KUNIT_EXPECT_FALSE(test, paxos_core_has_old_votes(early->core));
+	hello(late, 3, 0, 1000);
+	write_all(late);
+	KUNIT_ASSERT_EQ(test, crash(late), 0);
+	KUNIT_EXPECT_TRUE(test, paxos_core_has_old_votes(late->core));
+	KUNIT_EXPECT_NOT_NULL(test, strstr(paxos_hold_why(late->core), "values may be lost"));
+}
+
+static void report_hash(struct bed *b, u8 from, u64 hash)
+{
+	struct paxos_msg *msg = new_msg(b, PAXOS_WIRE_HELLO);
+
+	msg->hello.state = PAXOS_STATE_VOTING;
+	msg->hello.prefix = b->core->log.prefix;
+	msg->hello.hash = hash;
+	KUNIT_ASSERT_EQ(b->test, cluster_receive(b->node, from, msg), PAXOS_REASON_OK);
+}
+
+/* P21a, P39 */
+static void mark_outlasts_trims_and_crashes_until_it_is_cleared(struct kunit *test)
+{
+	struct paxos_event clear = { .type = PAXOS_EVENT_CLEAR };
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 0, 11, 8);
+	write_all(b);
+	report_hash(b, 3, b->core->log.hash + 1);
+	KUNIT_EXPECT_EQ(test, paxos_journal_deadline(&b->j, b->core), 0);
+	paxos_divergence_equivocate(b->core, 3, 1, b->node->ob);
+	KUNIT_ASSERT_EQ(test, trim(b, 1, true), 0);
+	write_all(b);
+	restart(b);
+	KUNIT_EXPECT_TRUE(test, b->core->divergence.equivocated);
+	KUNIT_EXPECT_FALSE(test, paxos_divergence_serves(b->core));
+	report_hash(b, 2, b->core->log.hash);
+	KUNIT_EXPECT_TRUE(test, paxos_divergence_serves(b->core));
+	cluster_step(b->node, &clear);
+	write_all(b);
+	restart(b);
+	KUNIT_EXPECT_FALSE(test, b->core->divergence.marked || b->core->divergence.equivocated);
+}
+
 static void vote_in_flight_is_not_sent_after_a_late_witness(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -1364,6 +1414,8 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(restarted_node_votes_after_a_quorum_has_answered),
 	KUNIT_CASE(restarted_node_waits_for_the_larger_quorum),
 	KUNIT_CASE(old_journal_never_votes),
+	KUNIT_CASE(node_that_has_voted_with_an_old_journal_says_so),
+	KUNIT_CASE(mark_outlasts_trims_and_crashes_until_it_is_cleared),
 	KUNIT_CASE(vote_in_flight_is_not_sent_after_a_late_witness),
 	KUNIT_CASE(new_batches_do_not_hide_an_old_journal_from_a_late_witness),
 	KUNIT_CASE(silenced_voter_is_no_witness),

@@ -829,6 +829,8 @@ static void trim_point_within_the_prefix_skips_nothing(struct kunit *test)
 
 	receive_values(test, node, 2, 1, 5, v, 0, 0);
 	receive_hello(node, 2, 7, 5);
+	/* That HELLO has no real hash. */
+	paxos_core_peer(&node->core, 2)->comparison.ahead = 0;
 	receive_values(test, node, 2, 6, 2, v, 7, 5);
 	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 7);
 	KUNIT_EXPECT_EQ(test, node->core.log.trim, 0);

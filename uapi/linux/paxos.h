@@ -168,6 +168,37 @@ enum paxos_cause {
 };
 
 /**
+ * enum paxos_fault - Lasting sign that values are in conflict or lost. The
+ *   journal stores it.
+ * @PAXOS_FAULT_DIVERGED: This node has raised the alarm divergence or
+ *   disagreement.
+ * @PAXOS_FAULT_EQUIVOCATION: This node has raised the alarm equivocation.
+ * @PAXOS_FAULT_OLD_VOTES: This node was voting when its journal was found to
+ *   be an old copy. This fault ends only with that journal.
+ */
+enum paxos_fault {
+	PAXOS_FAULT_DIVERGED = 1,
+	PAXOS_FAULT_EQUIVOCATION = 2,
+	PAXOS_FAULT_OLD_VOTES = 4,
+};
+
+/**
+ * enum paxos_standing - Whether a node with the fault diverged has the log of
+ *   the majority.
+ * @PAXOS_STANDING_CONFIRMED: A majority of the voters has matched the node's
+ *   running hash.
+ * @PAXOS_STANDING_UNCONFIRMED: A majority may still do so. Barriers,
+ *   submissions and changes of the membership fail with EAGAIN.
+ * @PAXOS_STANDING_OUTVOTED: Too many voters have another log, or have lost
+ *   their state. These requests fail with ENOTRECOVERABLE.
+ */
+enum paxos_standing {
+	PAXOS_STANDING_CONFIRMED = 1,
+	PAXOS_STANDING_UNCONFIRMED,
+	PAXOS_STANDING_OUTVOTED,
+};
+
+/**
  * enum paxos_refusal - Reason why a member refused a ballot.
  * @PAXOS_REFUSAL_BALLOT: The member promised a higher ballot.
  * @PAXOS_REFUSAL_WINDOW: The instance is above the member's window.
@@ -323,6 +354,11 @@ enum {
 	PAXOS_A_GROUP_QUEUE_DROPPED,
 	PAXOS_A_GROUP_SCRUB,
 	PAXOS_A_GROUP_SCRUB_REQUEST,
+	PAXOS_A_GROUP_FAULTS,
+	PAXOS_A_GROUP_STANDING,
+	PAXOS_A_GROUP_DIVERGED_AT,
+	PAXOS_A_GROUP_MATCHING,
+	PAXOS_A_GROUP_DIFFERING,
 
 	__PAXOS_A_GROUP_MAX
 };
@@ -586,6 +622,7 @@ enum {
 	PAXOS_CMD_LEADER_OFFER,
 	PAXOS_CMD_LEADER_ABSTAIN,
 	PAXOS_CMD_GROUP_SCRUB,
+	PAXOS_CMD_GROUP_CLEAR,
 
 	__PAXOS_CMD_MAX
 };

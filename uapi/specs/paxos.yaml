@@ -257,6 +257,41 @@ definitions:
         name: cloned
         doc: The machine was cloned or restored while it ran.
   -
+    type: flags
+    name: fault
+    doc: Lasting sign that values are in conflict or lost. The journal stores it.
+    entries:
+      -
+        name: diverged
+        doc: This node has raised the alarm divergence or disagreement.
+      -
+        name: equivocation
+        doc: This node has raised the alarm equivocation.
+      -
+        name: old-votes
+        doc: >-
+          This node was voting when its journal was found to be an old copy. This fault
+          ends only with that journal.
+  -
+    type: enum
+    name: standing
+    doc: Whether a node with the fault diverged has the log of the majority.
+    value-start: 1
+    entries:
+      -
+        name: confirmed
+        doc: A majority of the voters has matched the node's running hash.
+      -
+        name: unconfirmed
+        doc: >-
+          A majority may still do so. Barriers, submissions and changes of the membership
+          fail with EAGAIN.
+      -
+        name: outvoted
+        doc: >-
+          Too many voters have another log, or have lost their state. These requests fail
+          with ENOTRECOVERABLE.
+  -
     type: enum
     name: refusal
     doc: Reason why a member refused a ballot.
@@ -757,6 +792,32 @@ attribute-sets:
         doc: >-
           Number of the last group-scrub, absent if there was none since the group was
           added. The first number is random, and each request raises it by one.
+      -
+        name: faults
+        type: u32
+        enum: fault
+        doc: The lasting faults of this node; absent if there is none, and before 0.8.
+      -
+        name: standing
+        type: u32
+        enum: standing
+        doc: Present with the fault diverged, like the next three attributes.
+      -
+        name: diverged-at
+        type: u64
+        doc: >-
+          The logs have differed at or below this instance. After a start, this is the
+          decided prefix in the journal.
+      -
+        name: matching
+        type: u64
+        doc: >-
+          Bit N - 1 is set for this node, and if the running hash of member N has matched
+          at or above diverged-at.
+      -
+        name: differing
+        type: u64
+        doc: Bit N - 1 is set if the hash of member N has differed at the last comparison.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1525,6 +1586,11 @@ operations:
             - queue-dropped
             - scrub
             - scrub-request
+            - faults
+            - standing
+            - diverged-at
+            - matching
+            - differing
       dump:
         reply: *group-reply
     -
@@ -2350,6 +2416,18 @@ operations:
             - id
             - name
             - scrub-request
+    -
+      name: group-clear
+      doc: >-
+        Clear the faults diverged and equivocation of this node. EBUSY means that a member
+        that is up has another log, or that no majority has this node's log.
+      attribute-set: group
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - id
+            - name
 
 mcast-groups:
   list:

@@ -34,6 +34,18 @@ groups:
         annotations:
           summary: "The check of {{ $labels.group }} does not end: look at paxosd and its disks."
 
+      - alert: PaxosLogDiverged
+        expr: paxos_log_diverged == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The logs of {{ $labels.group }} have diverged: run paxosctl group health."
+
+      - alert: PaxosEquivocation
+        expr: paxos_equivocation == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} has seen conflicting proposals: run paxosctl group health."
+
       - alert: PaxosNoLeader
         expr: paxos_leader_node == 0 unless paxos_removed == 1
         for: 1m

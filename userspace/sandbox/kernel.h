@@ -33,6 +33,7 @@ typedef int gfp_t;
 #define unlikely(x)		(x)
 #define WRITE_ONCE(x, value)	((x) = (value))
 #define WARN_ON_ONCE(cond)	PAXOS_VIOLATED(cond)
+#define pr_err_ratelimited	pr_err
 #define pr_err(...)		fprintf(stderr, "paxosctl: sandbox: " __VA_ARGS__)
 #define container_of		llist_entry
 #define sizeof_field(t, field)	sizeof(((t *)0)->field)

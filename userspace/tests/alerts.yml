@@ -15,6 +15,8 @@ tests:
       - {series: 'paxos_leader_ballot{group="g"}', values: 1+0x20 2 3 4+0x8}
       - {series: 'paxos_voters_may_fail{group="g"}', values: 0+0x30}
       - {series: 'paxos_removed{group="g"}', values: 0+0x30}
+      - {series: 'paxos_log_diverged{group="g"}', values: 0+0x30}
+      - {series: 'paxos_equivocation{group="g"}', values: 0+0x30}
       - {series: 'paxos_member_votes{group="g",member="2",role="voter"}', values: 1+0x26 0+0x3}
       - {series: 'paxos_member_votes{group="g",member="3",role="learner"}', values: 0+0x30}
       - {series: 'paxos_member_other_key{group="g",member="2"}', values: 0+0x20 1+0x9}
@@ -37,6 +39,18 @@ tests:
       - expr: &firing count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: []
+
+  - name: conflicting values are reported at once
+    interval: 1m
+    input_series:
+      - {series: 'paxos_log_diverged{group="g"}', values: 0 1}
+      - {series: 'paxos_equivocation{group="g"}', values: 0 1}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="PaxosLogDiverged"}', value: 1}
+          - {labels: '{alertname="PaxosEquivocation"}', value: 1}
 
   - name: one host is down, and one has no group
     interval: 1m

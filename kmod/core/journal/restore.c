@@ -347,6 +347,10 @@ static int restore_node(struct paxos_restore *r, struct paxos_core *core, struct
 	restore_members(r, core);
 	err = w->voters ? restore_log(r, core, j, length) : 0;
 	core->removed = w->flags & PAXOS_JOURNAL_REMOVED;
+	core->old_votes = w->flags & PAXOS_JOURNAL_OLD_VOTES;
+	core->divergence.equivocated = w->flags & PAXOS_JOURNAL_EQUIVOCATED;
+	core->divergence.marked = w->flags & PAXOS_JOURNAL_DIVERGED;
+	core->divergence.instance = core->divergence.marked ? core->log.prefix : 0;
 	/*
 	 * The node may have stopped while it was copying its log to the head of the ring. Resume
 	 * that copy and do not begin a new one, because the ring has room for only one copy. See

@@ -40,6 +40,7 @@ void paxos_bootstrap_reset_peers(struct paxos_core *core)
 			peer->trim = 0;
 			peer->follows = 0;
 			peer->version = 0;
+			memset(&peer->comparison, 0, sizeof(peer->comparison));
 		} else {
 			paxos_learner_prefix_seen(core, node, peer->prefix);
 		}

@@ -9,29 +9,6 @@
 	"the group has not started here: it waits for its members; a new group needs cluster join everywhere, or group init"
 
 /*
- * Get the voters that may still have their state. A voter is known to have lost its state if its
- * incarnation differs from the incarnation that the membership lists for it.
- */
-static u64 voters_with_state(const struct paxos_core *core)
-{
-	const struct paxos_membership *m = &core->membership;
-	u64 voters = 0;
-	int i;
-
-	for (i = 0; i < m->options.quorum.voters; i++) {
-		const struct paxos_voter *voter = &m->voter[i];
-		const struct paxos_peer *peer = &core->peer[voter->node - 1];
-		const u8 *incarnation = voter->node == core->config.node ?
-					core->config.incarnation : peer->incarnation;
-
-		if ((voter->node != core->config.node && !peer->heard) ||
-		    !memcmp(incarnation, voter->incarnation, PAXOS_ID_BYTES))
-			voters |= paxos_node_bit(voter->node);
-	}
-	return voters;
-}
-
-/*
  * Does a member use a later membership? If so, the voters may have changed, and this node cannot
  * tell from its own membership whether too many voters have lost their state.
  */
@@ -65,7 +42,7 @@ bool paxos_bootstrap_is_dead(const struct paxos_core *core)
 
 	if (!paxos_core_has_identity(core) || is_outdated(core))
 		return false;
-	voters = voters_with_state(core);
+	voters = paxos_core_voters_with_state(core);
 	if (!paxos_quorum_has(voters, quorum->phase_2))
 		return true;
 	return !paxos_quorum_has(voters, quorum->phase_1) && !core->leader.ballot &&
@@ -118,7 +95,8 @@ const char *paxos_bootstrap_why_never(const struct paxos_core *core)
 	if (core->removed)
 		return PAXOS_WHY_REMOVED;
 	if (paxos_core_has_identity(core) && !is_outdated(core) &&
-	    !paxos_quorum_has(voters_with_state(core), core->membership.options.quorum.phase_2))
+	    !paxos_quorum_has(paxos_core_voters_with_state(core),
+			      core->membership.options.quorum.phase_2))
 		return PAXOS_WHY_DEAD;
 	return NULL;
 }

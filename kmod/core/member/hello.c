@@ -15,6 +15,7 @@
 #include "replica/learner.h"
 #include "replica/plausible.h"
 #include "replica/rekey.h"
+#include "state/divergence.h"
 #include "transport/flow.h"
 #include "transport/loss.h"
 
@@ -34,22 +35,6 @@ void paxos_bootstrap_ask_members(struct paxos_core *core, struct paxos_outbox *o
 		paxos_flow_asked(core, core->members);
 }
 
-/*
- * P21: all nodes must have the same running hash at an instance. A difference means that the logs
- * have diverged, which cannot be repaired.
- */
-static void compare_hash(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
-			 struct paxos_outbox *ob)
-{
-	const struct paxos_log *log = &core->log;
-	u64 prefix = msg->hello.prefix;
-
-	if (!prefix || prefix < log->trim || prefix > log->prefix)
-		return;
-	if (paxos_log_hash(log, prefix) != msg->hello.hash)
-		paxos_core_alarm(core, PAXOS_ALARM_DIVERGENCE, from, prefix, ob);
-}
-
 /* Handle a HELLO from a member that has this node's identity. */
 static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 		       const struct paxos_header *header, struct paxos_outbox *ob)
@@ -62,7 +47,7 @@ static void hello_same(struct paxos_core *core, u8 from, const struct paxos_msg 
 		core->leader.fed_until = min(core->leader.fed_until, core->now);
 	paxos_learner_prefix_seen(core, from, msg->hello.prefix);
 	core->highest_named = max(core->highest_named, msg->hello.prefix + msg->hello.above);
-	compare_hash(core, from, msg, ob);
+	paxos_divergence_hello(core, from, msg->hello.prefix, msg->hello.hash, ob);
 	if (core->state == PAXOS_STATE_ADOPTED) {
 		/*
 		 * A voter begins to vote only after all voters have adopted the identity. So if the
@@ -144,6 +129,8 @@ static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
 	peer->journal = msg->hello.journal;
 	peer->silenced = msg->hello.silenced;
 	peer->saved = same ? msg->hello.saved : 0;
+	if (!same || memcmp(peer->incarnation, header->incarnation, PAXOS_ID_BYTES))
+		memset(&peer->comparison, 0, sizeof(peer->comparison));
 }
 
 /**

@@ -30,6 +30,7 @@ void paxos_hold_begin(struct paxos_core *core, u8 hold, u8 witness, struct paxos
 	if (core->hold >= hold)
 		return;
 	core->hold = hold;
+	core->old_votes = hold == PAXOS_HOLD_OLD && core->state == PAXOS_STATE_VOTING;
 	paxos_change_end_ballots(core, PAXOS_GRANT_NON_VOTING, PAXOS_REFUSAL_NON_VOTING, ob);
 	paxos_quiesce_member_changed(core);
 	if (core->state == PAXOS_STATE_VOTING)
@@ -270,5 +271,9 @@ const char *paxos_hold_why(const struct paxos_core *core)
 
 	if (core->volatile_store && core->hold == PAXOS_HOLD_CLONED)
 		return "this machine was cloned or restored: delete the group and add it again";
+	if (paxos_core_has_old_votes(core))
+		return "this node has voted with an old copy of its journal, so values may be lost: compare the logs of all hosts before you replace it";
+	if (core->hold == PAXOS_HOLD_OLD && core->divergence.marked)
+		return "the journal is an old copy, and the logs have diverged: choose the log to keep before you replace it";
 	return why[core->hold];
 }

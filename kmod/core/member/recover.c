@@ -25,7 +25,8 @@
 /*
  * Find a member that is up and has a longer log than this node. A log is longer if its decided
  * prefix is higher. If the prefixes are equal, the longer log is the one that has a slot for a
- * higher instance. Returns 0 if there is no such member.
+ * higher instance. Returns 0 if there is no such member. Length must not decide between logs that
+ * have diverged.
  */
 static u8 find_longer(const struct paxos_core *core)
 {
@@ -36,7 +37,7 @@ static u8 find_longer(const struct paxos_core *core)
 		const u8 node = (u8)(__ffs64(members) + 1);
 		const struct paxos_peer *peer = &core->peer[node - 1];
 
-		if (paxos_core_hears(core, peer) &&
+		if (paxos_core_hears(core, peer) && !peer->comparison.differs &&
 		    !memcmp(peer->identity, core->identity, PAXOS_ID_BYTES) &&
 		    (peer->prefix > core->log.prefix ||
 		     (peer->prefix == core->log.prefix && peer->prefix + peer->above > own)))

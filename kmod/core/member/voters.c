@@ -13,6 +13,7 @@
  */
 #include "change.h"
 #include "leader/leader.h"
+#include "state/divergence.h"
 #include "state/submission.h"
 #include "voters.h"
 
@@ -239,6 +240,8 @@ static const char *why_no_voter(const struct paxos_core *core, u8 node, int *err
 		return "a quorum of the voters must receive HELLOs from the node first";
 	if (is_late(core, node))
 		return "the node must learn the log first: try again later";
+	if (!paxos_divergence_admits(core, node))
+		return "the logs have diverged, and the node is not known to have the majority's log";
 	return NULL;
 }
 
@@ -303,6 +306,8 @@ void paxos_voters_change(struct paxos_core *core, struct paxos_event *ev)
 		return paxos_refuse(ev, -EPERM, "the group has no identity yet: run group init");
 	if (node && node != core->config.node && !core->peer[node - 1].present)
 		return paxos_refuse(ev, -ENOENT, "no such member");
+	if (!paxos_divergence_serves(core))
+		return paxos_divergence_refuse(core, ev);
 	if (!core->leader.ballot)
 		return paxos_refuse(ev, -EBUSY, "there is no leader, which a change needs");
 	if (paxos_change_is_pending(core))
@@ -349,6 +354,7 @@ static bool may_return(const struct paxos_core *core, const struct paxos_voter *
 	const struct paxos_peer *peer = &core->peer[voter->node - 1];
 
 	return is_returning(core, voter) && !peer->manual &&
+	       paxos_divergence_admits(core, voter->node) &&
 	       core->now - peer->changed_at >= return_ms(core, peer) && !is_late(core, voter->node);
 }
 

@@ -4,6 +4,7 @@
 #include "catchup.h"
 #include "fragment.h"
 #include "learner.h"
+#include "state/divergence.h"
 #include "types/ballot.h"
 
 static void note_chosen(struct paxos_core *core, struct paxos_slot *slot, struct paxos_outbox *ob)
@@ -46,7 +47,7 @@ enum paxos_reason paxos_learner_chosen(struct paxos_core *core, struct paxos_slo
 	if (slot->chosen) {
 		if (paxos_vid_equal(&slot->chosen->id, &value->id))
 			return PAXOS_REASON_DUPLICATE;
-		paxos_core_alarm(core, PAXOS_ALARM_DISAGREEMENT, 0, slot->instance, ob);
+		paxos_divergence_disagree(core, 0, slot->instance, ob);
 		return PAXOS_REASON_DISAGREEMENT;
 	}
 	paxos_log_set_chosen(&core->log, slot, value);
@@ -140,7 +141,7 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 	if (slot->chosen) {
 		if (paxos_vid_equal(&slot->chosen->id, &entry->id))
 			return PAXOS_REASON_DUPLICATE;
-		paxos_core_alarm(core, PAXOS_ALARM_DISAGREEMENT, from, entry->instance, ob);
+		paxos_divergence_disagree(core, from, entry->instance, ob);
 		return PAXOS_REASON_DISAGREEMENT;
 	}
 	/* When this node catches up, the slot is usually empty and the entry has the bytes. */
@@ -173,7 +174,7 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 	 * complete.
 	 */
 	if (coming && !paxos_vid_equal(&slot->reassembly.value->id, &entry->id)) {
-		paxos_core_alarm(core, PAXOS_ALARM_DISAGREEMENT, from, entry->instance, ob);
+		paxos_divergence_disagree(core, from, entry->instance, ob);
 		paxos_log_set_reassembly(&core->log, slot, NULL);
 		coming = false;
 	}

@@ -40,6 +40,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_ENCRYPT,	/* change the setting "encrypt" */
 	PAXOS_EVENT_OFFER,	/* a candidate reports that it runs */
 	PAXOS_EVENT_ABSTAIN,	/* this node must not be handed the lead for a while */
+	PAXOS_EVENT_CLEAR,	/* the operator clears the mark of a divergence */
 };
 
 /**

@@ -78,6 +78,20 @@ struct paxos_features {
 };
 
 /**
+ * struct paxos_comparison - a member's running hash beside this node's, see divergence.c
+ * @instance: instance of the last comparison, 0 = none
+ * @differs: the hashes differ at @instance
+ * @ahead: a decided prefix of the member that this node has yet to reach, 0 = none
+ * @ahead_hash: the member's running hash at @ahead
+ */
+struct paxos_comparison {
+	u64 instance;
+	bool differs;
+	u64 ahead;
+	u64 ahead_hash;
+};
+
+/**
  * struct paxos_peer - a configured member, as its latest HELLO describes it
  * @present: the member is configured
  * @heard: this node has accepted at least one of the member's HELLOs as new, see below
@@ -142,6 +156,7 @@ struct paxos_features {
  * @offload: whether trains reach it
  * @loss: datagrams that were lately lost on the way to it and from it
  * @pings: round trip and loss on the way to it, and its cost
+ * @comparison: whether it has this node's log
  *
  * A HELLO could be a replay of an old datagram. To rule this out, this node sends a "question",
  * which is a HELLO with a nonce. The member's "answer" is a HELLO that echoes the nonce. The echo
@@ -200,6 +215,7 @@ struct paxos_peer {
 	struct paxos_offload offload;
 	struct paxos_loss loss;
 	struct paxos_pings pings;
+	struct paxos_comparison comparison;
 };
 
 /* Does @header have the same incarnation and boot as the member's last answer to a question? */

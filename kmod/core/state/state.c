@@ -186,17 +186,20 @@ void paxos_core_options(const struct paxos_core *core, struct paxos_options *opt
  * @node: the member that is affected, 0 = this node
  * @instance: the instance, 0 = none
  * @ob: the outbox
+ *
+ * Return: the note, or NULL if the outbox has no room.
  */
-void paxos_core_alarm(struct paxos_core *core, u8 alarm, u8 node, u64 instance,
-		      struct paxos_outbox *ob)
+struct paxos_note *paxos_core_alarm(struct paxos_core *core, u8 alarm, u8 node, u64 instance,
+				    struct paxos_outbox *ob)
 {
 	struct paxos_note *note = paxos_outbox_note(ob, PAXOS_NOTE_ALARM);
 
 	if (!note)
-		return;
+		return NULL;
 	note->reason = alarm;
 	note->node = node ? node : core->config.node;
 	note->instance = instance;
+	return note;
 }
 
 /**
@@ -280,6 +283,29 @@ u64 paxos_core_heard(const struct paxos_core *core)
 			heard |= members & -members;
 	}
 	return heard;
+}
+
+/*
+ * Get the voters that may still have their state. A voter is known to have lost its state if its
+ * incarnation differs from the incarnation that the membership lists for it.
+ */
+u64 paxos_core_voters_with_state(const struct paxos_core *core)
+{
+	const struct paxos_membership *m = &core->membership;
+	u64 voters = 0;
+	int i;
+
+	for (i = 0; i < m->options.quorum.voters; i++) {
+		const struct paxos_voter *voter = &m->voter[i];
+		const struct paxos_peer *peer = &core->peer[voter->node - 1];
+		const u8 *incarnation = voter->node == core->config.node ?
+					core->config.incarnation : peer->incarnation;
+
+		if ((voter->node != core->config.node && !peer->heard) ||
+		    !memcmp(incarnation, voter->incarnation, PAXOS_ID_BYTES))
+			voters |= paxos_node_bit(voter->node);
+	}
+	return voters;
 }
 
 /**

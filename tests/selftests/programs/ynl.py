@@ -147,6 +147,7 @@ def leads(first):
     os.close(opened['fd'])
     nl.do('leader-ask', dict(GROUP))
     nl.do('leader-abstain', dict(GROUP, duration=1))
+    nl.do('group-clear', {'name': GROUP['group-name']})
     leader = nl.do('leader-offer', dict(GROUP, priority=10))
     expect(f'offer {leader}', leader['ballot'] == number)
     refused(errno.EAGAIN, 'another voter', 'leader-resign', successor=1)

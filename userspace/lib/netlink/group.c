@@ -138,6 +138,11 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	nl->encrypt_differs = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_DIFFERS]);
 	nl->encrypt_unable = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_UNABLE]);
 	nl->scrub_request = nl_u64(tb[PAXOS_A_GROUP_SCRUB_REQUEST]);
+	nl->faults = nl_u32(tb[PAXOS_A_GROUP_FAULTS]);
+	nl->standing = nl_u32(tb[PAXOS_A_GROUP_STANDING]);
+	nl->diverged_at = nl_u64(tb[PAXOS_A_GROUP_DIVERGED_AT]);
+	nl->matching = nl_u64(tb[PAXOS_A_GROUP_MATCHING]);
+	nl->differing = nl_u64(tb[PAXOS_A_GROUP_DIFFERING]);
 	nl->cause = nl_u32(tb[PAXOS_A_GROUP_CAUSE]) ? : cause_of_text(group);
 }
 
@@ -398,6 +403,11 @@ int paxosnl_group_init(struct paxosnl *nl, const char *name)
 {
 	return nl_talk(nl, group_request(nl, PAXOS_CMD_GROUP_INIT, name),
 		       NULL, NULL);
+}
+
+int group_clear_faults(struct paxosnl *nl, const char *name)
+{
+	return nl_talk(nl, group_request(nl, PAXOS_CMD_GROUP_CLEAR, name), NULL, NULL);
 }
 
 static int group_recover_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *data)

@@ -116,6 +116,11 @@ struct paxosnl {
 	uint64_t encrypt_unable;
 	uint64_t scrub_request;
 	uint32_t cause;			/* its "why" as an enum paxos_cause, 0 = none */
+	uint32_t faults;		/* its attributes of these names, 0 = absent */
+	uint32_t standing;
+	uint64_t diverged_at;
+	uint64_t matching;
+	uint64_t differing;
 	char member_version[32];	/* of the member that was decoded last */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
 	struct paxosnl_member_status member_status;	/* of that member */
@@ -175,6 +180,7 @@ int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 
 uint32_t path_scrub_interval(const struct paxosnl_path *path);
 int group_request_scrub(struct paxosnl *nl, const char *name, uint64_t *request);
+int group_clear_faults(struct paxosnl *nl, const char *name);
 int group_recover_at(struct paxosnl *nl, const char *name, uint64_t jump, uint64_t instance[2]);
 void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size);
 

@@ -11,6 +11,7 @@
 #include "group.h"
 #include "health/health.h"
 #include "helper/run.h"
+#include "netlink/nl.h"
 #include "recover.h"
 #include "trim/trim.h"
 #include "util/progress.h"
@@ -276,6 +277,22 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
+/* A module before 0.8 has neither such faults nor the request. */
+static int group_clear(struct ctl *ctl, int argc, char **argv)
+{
+	struct paxosnl_group group;
+	const char *name;
+	const int rc = ctl_begin(ctl, argc, argv, &name, NULL, 0);
+
+	if (rc)
+		return rc;
+	if (paxosnl_group_get(ctl->nl, name, &group))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	if (ctl->nl->faults && group_clear_faults(ctl->nl, name))
+		return fail_kernel(ctl->nl, "cannot clear the faults of group \"%s\"", name);
+	return EXIT_DONE;
+}
+
 static const struct command commands[] = {
 	{ "show", group_show, "show [ NAME ] [ batch ]" },
 	{ "add", group_add,
@@ -320,6 +337,9 @@ static const struct command commands[] = {
 	  "       Make a new group out of the log of this node. Use this command only if a majority of\n"
 	  "       the voters has lost its state for good.\n"
 	  "       force: even if this node has trimmed past the state of its application." },
+	{ "clear", group_clear,
+	  "clear NAME\n"
+	  "       Clear the faults log-diverged and equivocation on this host. No data is deleted." },
 	{ "sync", group_sync,
 	  "sync FILE [ keep ]\n"
 	  "       Add or change groups so that they match FILE. \"group show batch\" prints such a file.\n"

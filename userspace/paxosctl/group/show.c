@@ -135,6 +135,29 @@ static void group_print_encryption(struct print *p, const struct paxosnl *nl,
 	print_nodes(p, "encrypt-missing", "but not known to be on at node", nl->encrypt_missing);
 }
 
+static void group_print_faults(struct print *p, const struct paxosnl *nl)
+{
+	static const char *const standings[] = {
+		[PAXOS_STANDING_CONFIRMED] = "confirmed",
+		[PAXOS_STANDING_UNCONFIRMED] = "unconfirmed",
+		[PAXOS_STANDING_OUTVOTED] = "outvoted",
+	};
+
+	if (nl->faults & PAXOS_FAULT_EQUIVOCATION)
+		print_break(p);
+	print_bool(p, "equivocation", "a member has proposed two values at one ballot",
+		   nl->faults & PAXOS_FAULT_EQUIVOCATION);
+	if (nl->standing)
+		print_break(p);
+	print_bool(p, "diverged", "THE LOGS HAVE DIVERGED", nl->standing);
+	if (!nl->standing || nl->standing >= ARRAY_SIZE(standings))
+		return;
+	print_number(p, "diverged-at", "at or below instance", nl->diverged_at);
+	print_string(p, "standing", ", this node's log is", standings[nl->standing]);
+	print_nodes(p, "matching", ", the same at node", nl->matching);
+	print_nodes(p, "differing", ", another at node", nl->differing);
+}
+
 /**
  * group_print - print the fields of a group, between print_begin() and print_end()
  * @ctl: the context
@@ -209,6 +232,7 @@ void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl
 	}
 	if (voters)
 		group_print_missing(p, group, voters);
+	group_print_faults(p, nl);
 	if (group->why) {
 		print_break(p);
 		print_string(p, "why", "this node cannot lead:", group->why);

@@ -19,7 +19,7 @@ enum finding_kind {
 	IS_ADDRESS_GONE, IS_ADDRESS_OLD, IS_KV_DOWN, IS_NO_REAL_TIME, IS_ENCRYPT_DIFFERS,
 	IS_FEW_VOTERS, IS_LINK_DOWN, IS_NO_ROUTE, IS_CONNTRACK_FULL, IS_SEND_DROPPED, IS_ELECTIONS,
 	IS_LEADER_FAR, IS_BROKEN_OFFLOAD, IS_PATH_LOSS, IS_QUEUE_DROPS, IS_DISK_FAILS,
-	IS_DISK_NOT_KNOWN,
+	IS_DISK_NOT_KNOWN, IS_DIVERGED, IS_EQUIVOCATION,
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
@@ -161,6 +161,7 @@ const char *finding_remedy(const struct health *h, const struct finding *f, char
 
 /* A look consists of these checks, which only ask the kernel and read small files. */
 
+void check_faults(struct health *h);
 void check_node(struct health *h);
 void check_log(struct health *h);
 void check_members(struct health *h);

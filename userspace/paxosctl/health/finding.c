@@ -19,6 +19,12 @@ static const struct {
 	const char *remedy;
 	const char *by_hand;
 } kinds[KINDS] = {
+	[IS_DIVERGED] = { "log-diverged",
+		"replace no journal yet, because that may decide which log is kept; follow \"Diverged logs\" in the manual",
+	},
+	[IS_EQUIVOCATION] = { "equivocation",
+		"see \"dmesg\" for the member, and check its disk; if no host reports log-diverged, run \"paxosctl group clear %g\"",
+	},
 	[IS_REMOVED] = { "removed", "run \"paxosctl cluster leave %g\"",
 		"run \"paxosctl group del %g\"" },
 	[IS_MAJORITY_LOST] = { "majority-lost",
@@ -264,6 +270,20 @@ static bool follows_from_own_network(const struct health *h, const struct findin
 	}
 }
 
+/* The usual remedies of these kinds give up a log, or favour one. */
+static bool waits_for_choice_of_log(const struct health *h, const struct finding *f)
+{
+	switch (f->kind) {
+	case IS_JOURNAL_BAD:
+	case IS_JOURNAL_GONE:
+	case IS_NO_VOTE:
+	case IS_MAJORITY_LOST:
+		return h->finding[0].kind == IS_DIVERGED;
+	default:
+		return false;
+	}
+}
+
 /* Returns NULL for a warning whose text says all. */
 const char *finding_remedy(const struct health *h, const struct finding *f, char text[ERROR_MAX])
 {
@@ -280,6 +300,8 @@ const char *finding_remedy(const struct health *h, const struct finding *f, char
 	}
 	if (follows_from_own_network(h, f))
 		at = "mend the network of this host first; the other hosts may be healthy";
+	if (waits_for_choice_of_log(h, f))
+		at = "resolve the fault log-diverged first";
 	if (!at)
 		return NULL;
 	for (*text = '\0'; *at; at++) {

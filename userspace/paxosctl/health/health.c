@@ -42,6 +42,7 @@ static int health_watch(struct health *h)
 		h->misplaced = h->ctl->nl->misplaced;
 		h->watch.doubts = false;
 		h->offline = g->store == PAXOS_STORE_JOURNAL && !g->journal_size;
+		check_faults(h);
 		check_node(h);
 		if (h->offline)
 			break;

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The health of this node: its vote, its disk, its leader and its counters. */
+#include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "check.h"
+#include "netlink/nl.h"
 #include "util/counters.h"
 
 /*
@@ -104,7 +106,24 @@ static bool has_sandbox_fault(const char *file)
 	return !access(path, F_OK);
 }
 
-/* The texts of the group are valid only until the next request, so call this first. */
+/* These findings come first, because they change the remedies of the others. */
+void check_faults(struct health *h)
+{
+	const struct paxosnl *nl = h->ctl->nl;
+	const char *effect = nl->standing == PAXOS_STANDING_CONFIRMED ?
+			     "this node has the log of the majority, and goes on" :
+			     "no majority has confirmed this node's log, so it serves no programs";
+
+	if (nl->faults & PAXOS_FAULT_DIVERGED)
+		found_fault(h, IS_DIVERGED, 0,
+			    "the logs have diverged at or below instance %" PRIu64 ", and values may be lost: %s",
+			    nl->diverged_at, effect);
+	if (nl->faults & PAXOS_FAULT_EQUIVOCATION)
+		found_fault(h, IS_EQUIVOCATION, 0,
+			    "a member has proposed two values for one instance at one ballot");
+}
+
+/* The texts of the group are valid only until the next request, so call this before any. */
 void check_node(struct health *h)
 {
 	const struct paxosnl_group *g = &h->st.group;

@@ -13,6 +13,7 @@
 #include <sys/param.h>
 
 #include "metrics.h"
+#include "netlink/nl.h"
 #include "peer/census.h"
 #include "util/report.h"
 
@@ -20,6 +21,7 @@
 
 enum metric {
 	INFO, STATE, REMOVED, VOTERS, MAY_FAIL,
+	DIVERGED, UNCONFIRMED, EQUIVOCATION,
 	LEADER, LEADS, BALLOT,
 	DECIDED, TRIMMED, LAG, NEEDS, LOG_SIZE, LOG_USED,
 	MEMBER_UP, MEMBER_VOTES, MEMBER_KEY, MEMBER_LAG, ROUND_TRIP,
@@ -41,6 +43,11 @@ static const struct {
 	[MAY_FAIL] = { "voters_may_fail", "gauge",
 		       "Voters that may still fail, in this host's view; negative without a quorum.",
 	},
+	[DIVERGED] = { "log_diverged", "gauge", "1 if the logs have diverged, until cleared." },
+	[UNCONFIRMED] = { "log_unconfirmed", "gauge",
+			  "1 if this node serves no programs because the logs have diverged." },
+	[EQUIVOCATION] = { "equivocation", "gauge",
+			   "1 if a member has proposed two values at one ballot, until cleared." },
 	[LEADER] = { "leader_node", "gauge", "Node id of the leader, 0 if there is none." },
 	[LEADS] = { "is_leader", "gauge", "1 if this node leads." },
 	[BALLOT] = { "leader_ballot", "gauge", "Counter in the leader's ballot." },
@@ -212,6 +219,9 @@ static void collect_state(struct collection *c, const struct paxosnl_group *g)
 		sample(c, STATE, labels, state == g->state);
 	}
 	sample(c, REMOVED, "", group_is_removed(c->nl, g));
+	sample(c, DIVERGED, "", !!(c->nl->faults & PAXOS_FAULT_DIVERGED));
+	sample(c, UNCONFIRMED, "", c->nl->standing > PAXOS_STANDING_CONFIRMED);
+	sample(c, EQUIVOCATION, "", !!(c->nl->faults & PAXOS_FAULT_EQUIVOCATION));
 	sample(c, VOTERS, "", g->voters);
 	sample(c, DECIDED, "", g->prefix);
 	sample(c, TRIMMED, "", g->trim);

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "netlink/nl.h"
 #include "status.h"
 #include "util/report.h"
 
@@ -39,6 +40,7 @@ static const struct {
 	{ "trim-late", TOLD_FULL },
 	{ "log-filling", TOLD_FULL },
 	{ "no-service", TOLD_NO_SERVICE },
+	{ "log-diverged", TOLD_DIVERGED },
 };
 
 static pid_t service;
@@ -199,9 +201,8 @@ static bool log_stays_full(const char *name, const struct paxosnl_group *g)
 	return false;
 }
 
-/* Get the worst TOLD_* of this node's journal and log. @g is the last group that @nl has got. */
-uint32_t status_own_journal(const struct paxosnl *nl, const char *name,
-			    const struct paxosnl_group *g)
+static uint32_t worst_of_journal(const struct paxosnl *nl, const char *name,
+				 const struct paxosnl_group *g)
 {
 	const struct disk_report disk = report_read_disk(name);
 
@@ -210,6 +211,17 @@ uint32_t status_own_journal(const struct paxosnl *nl, const char *name,
 	if (disk.error || disk_report_hangs(&disk))
 		return TOLD_BAD_DISK;
 	return log_stays_full(name, g) ? TOLD_FULL : 0;
+}
+
+/*
+ * Get the worst TOLD_* of this node's journal and log, and also TOLD_DIVERGED. @g is the last group
+ * that @nl has got.
+ */
+uint32_t status_own_journal(const struct paxosnl *nl, const char *name,
+			    const struct paxosnl_group *g)
+{
+	return worst_of_journal(nl, name, g) |
+	       (nl->faults & PAXOS_FAULT_DIVERGED ? TOLD_DIVERGED : 0);
 }
 
 /* The helper is a job of this process. */
@@ -248,17 +260,22 @@ void status_answer(struct transfer *t, struct store *st)
 /* The checks of the members ask this, so a check for the answer would make them ask for ever. */
 void status_answer_journal(struct transfer *t, struct store *st)
 {
-	struct status s = { .finding[0].fault = true };
+	struct status s = { .count = 0 };
 	struct paxosnl_group g;
 	uint32_t told, k;
 
 	if (paxosnl_group_get(st->nl, st->name, &g))
 		return;
 	told = status_own_journal(st->nl, st->name, &g);
-	for (k = 0; k < ARRAY_SIZE(told_by) && !s.count; k++)
-		if (told_by[k].told == told)
-			snprintf(s.finding[s.count++].id, sizeof(s.finding->id), "%s",
-				 told_by[k].id);
+	for (k = 0; k < ARRAY_SIZE(told_by); k++) {
+		struct status_finding f = { .fault = true };
+
+		if (!(told & told_by[k].told))
+			continue;
+		told &= ~told_by[k].told;
+		snprintf(f.id, sizeof(f.id), "%s", told_by[k].id);
+		status_add(&s, &f);
+	}
 	status_send(t, st, &s);
 }
 

@@ -19,6 +19,7 @@
 #define TOLD_BAD_DISK		2u
 #define TOLD_FULL		4u
 #define TOLD_NO_SERVICE		8u
+#define TOLD_DIVERGED		16u
 
 struct status_finding {
 	uint32_t fault;		/* 0 = a warning */
