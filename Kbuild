@@ -18,6 +18,7 @@ paxos-core := \
 	kmod/core/journal/journal.o \
 	kmod/core/journal/restore.o \
 	kmod/core/journal/ring.o \
+	kmod/core/journal/scrub.o \
 	kmod/core/leader/announce.o \
 	kmod/core/leader/clients.o \
 	kmod/core/leader/confirm.o \

@@ -17,8 +17,8 @@
 
 /*
  * Node 1 of three voters, with a disk in memory. If a block was never written, its pointer is NULL.
- * @last is the first block of the last batch. @bad is a block that cannot be read. @slots counts
- * the slots in all batches.
+ * @last is the first block of the last batch. Reads of the block @bad fail with @bad_error, except
+ * for the first @good_reads. @slots counts the slots in all batches.
  */
 struct bed {
 	struct paxos_disk disk;
@@ -31,6 +31,8 @@ struct bed {
 	u8 *block[BLOCKS + MORE];
 	u64 last;
 	u64 bad;
+	int bad_error;
+	u32 good_reads;
 	u32 flushes;
 	int flush_error;
 	u32 votes;
@@ -50,7 +52,12 @@ static int bed_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes)
 		else
 			memset(b->j.buf + i * BLOCK, 0, BLOCK);
 	*bytes = b->j.buf;
-	return b->bad && b->bad - block < n ? -EIO : 0;
+	if (b->bad - block >= n)
+		return 0;
+	if (!b->good_reads)
+		return b->bad_error;
+	b->good_reads--;
+	return 0;
 }
 
 static u32 count_slots(const u8 *batch)
@@ -536,9 +543,10 @@ static void start_fails_with_its_disk(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
 
-	b->bad = BLOCKS - 1;
+	b->bad = b->last;
+	b->bad_error = -EIO;
 	KUNIT_EXPECT_EQ(test, crash(b), -EIO);
-	b->bad = 0;
+	b->bad_error = 0;
 	b->flush_error = -EIO;
 	KUNIT_EXPECT_EQ(test, crash(b), -EIO);
 	KUNIT_EXPECT_EQ(test, b->flushes, 2);
@@ -996,6 +1004,7 @@ static void damage_at_the_end_of_a_turn_is_refused(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
 
+	put(b, 1, 1, 11, 8);
 	while (b->j.ring.head.place < b->j.ring.blocks)
 		write_once(b, 0);
 	b->block[b->last] = NULL;
@@ -1363,6 +1372,387 @@ static void group_from_an_old_journal_is_recovered_and_survives(struct kunit *te
 	expect_value(b, 1, true, 11);
 }
 
+/* Get the result of "paxosctl journal check". */
+static int check_offline(struct bed *b)
+{
+	struct paxos_wire_vid *ids = kunit_kzalloc(b->test, BLOCK * sizeof(*ids), GFP_KERNEL);
+	struct paxos_ring_reader reader = { .disk = &b->disk };
+	struct paxos_ring ring;
+	int err;
+
+	KUNIT_ASSERT_NOT_NULL(b->test, ids);
+	err = paxos_ring_open(&ring, &reader) ? : paxos_ring_check(&ring, &reader, b->r.bytes);
+	return err < 0 ? err : paxos_ring_check_decided(&ring, &reader, &b->r.node, ids);
+}
+
+static void expect_start(struct bed *b, int result)
+{
+	KUNIT_EXPECT_EQ(b->test, check_offline(b), result);
+	KUNIT_EXPECT_EQ(b->test, crash(b), result);
+}
+
+/* Write a batch and an empty one, and get the block of the first. */
+static u64 write_two(struct bed *b)
+{
+	u64 block;
+
+	write_once(b, 0);
+	block = b->last;
+	write_once(b, 0);
+	return block;
+}
+
+/* A release that skips nothing can read the journal. */
+static void expect_whole(struct bed *b)
+{
+	KUNIT_ASSERT_EQ(b->test, crash(b), 0);
+	KUNIT_EXPECT_EQ(b->test, b->r.reader.gaps.lost, 0);
+	KUNIT_EXPECT_EQ(b->test, b->r.reader.supers, PAXOS_JOURNAL_SUPERS);
+}
+
+static void trimmed_batch_of_an_idle_node_is_skipped_and_replaced(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 at;
+
+	put(b, 1, 0, 11, 8);
+	at = write_two(b);
+	put(b, 2, 0, 12, 8);
+	trim(b, 1, true);
+	write_all(b);
+	/* A vote after a settled batch does not make the gap matter again. */
+	put(b, 3, 1, 13, 8);
+	write_all(b);
+	b->block[at] = NULL;
+	expect_start(b, 0);
+	KUNIT_EXPECT_EQ(test, b->r.reader.gaps.lost, 1);
+	write_all(b);
+	expect_whole(b);
+	expect_value(b, 2, true, 12);
+	expect_value(b, 3, false, 13);
+}
+
+/* The node always has an open vote, so no batch is settled. */
+static int start_after_a_gap_and_values(struct kunit *test, u64 values)
+{
+	struct bed *b = new_bed(test);
+	u64 at, s;
+
+	put(b, 1, 1, 11, 8);
+	write_all(b);
+	at = write_two(b);
+	for (s = 1; s <= values; s++) {
+		put(b, s, 0, 11, 8);
+		put(b, s + 1, 1, 11, 8);
+		write_once(b, 0);
+	}
+	b->block[at] = NULL;
+	return crash(b);
+}
+
+static void gap_of_a_busy_node_is_skipped_after_a_window(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, start_after_a_gap_and_values(test, CLUSTER_WINDOW - 1), -EBADMSG);
+	KUNIT_EXPECT_EQ(test, start_after_a_gap_and_values(test, CLUSTER_WINDOW), 0);
+}
+
+/* The lost batch has a vote that is more than a window above the prefix before the gap. */
+static void window_of_a_gap_counts_from_the_batch_after_it(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 at, s;
+
+	put(b, 1, 1, 11, 8);
+	write_all(b);
+	for (s = 1; s <= CLUSTER_WINDOW; s++)
+		put(b, s, 0, 11, 8);
+	trim(b, CLUSTER_WINDOW, true);
+	put(b, CLUSTER_WINDOW + 1, 1, 12, 8);
+	at = write_two(b);
+	b->block[at] = NULL;
+	expect_start(b, -EBADMSG);
+}
+
+static void decision_in_memory_settles_no_batch(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u64 at, s;
+
+	for (s = 1; s <= 9; s++)
+		put(b, s, 1, 11, 8);
+	write_all(b);
+	put(b, 10, 1, 12, 8);
+	at = write_two(b);
+	/* A batch has room for only seven of these decisions. */
+	for (s = 1; s <= 9; s++)
+		put(b, s, 0, 13, PAXOS_VALUE_MAX);
+	put(b, 10, 0, 12, 8);
+	write_once(b, 0);
+	b->block[at] = NULL;
+	expect_start(b, -EBADMSG);
+}
+
+static void gap_with_a_decided_value_is_refused(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 0, 11, 8);
+	b->block[write_two(b)] = NULL;
+	expect_start(b, -EBADMSG);
+	KUNIT_EXPECT_PTR_EQ(test, b->r.reader.why, &paxos_ring_damaged[0]);
+}
+
+static void gap_that_has_replaced_a_vote_is_refused(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 1, 11, 8);
+	write_all(b);
+	put(b, 1, 0, 12, 8);
+	b->block[write_two(b)] = NULL;
+	expect_start(b, -EBADMSG);
+}
+
+static void vote_that_only_the_first_reading_gets_is_refused(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 1, 11, 8);
+	b->bad = write_two(b);
+	b->bad_error = -EIO;
+	b->good_reads = 1;
+	KUNIT_EXPECT_EQ(test, crash(b), -EIO);
+	KUNIT_EXPECT_EQ(test, b->good_reads, 0);
+}
+
+static void unreadable_block_is_refused_only_near_the_end(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	b->bad_error = -ENODATA;
+	b->bad = b->last + 1;
+	expect_start(b, -ENODATA);
+	b->bad = b->last + 2 * PAXOS_JOURNAL_BATCH;
+	expect_start(b, -ENODATA);
+	b->bad++;
+	expect_start(b, 0);
+	KUNIT_EXPECT_EQ(test, b->r.unreadable, 1);
+}
+
+static void unreadable_batch_hides_no_neighbour(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	put(b, 1, 0, 11, 8);
+	write_once(b, 0);
+	write_once(b, 0);
+	b->bad = b->last;
+	b->bad_error = -EILSEQ;
+	put(b, 2, 0, 12, 8);
+	write_all(b);
+	expect_start(b, 0);
+	expect_value(b, 1, true, 11);
+	expect_value(b, 2, true, 12);
+}
+
+static void lack_of_memory_is_no_damage(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	b->bad_error = -ENOMEM;
+	b->bad = write_two(b);
+	expect_start(b, -ENOMEM);
+	b->bad = BLOCKS - 1;
+	expect_start(b, -ENOMEM);
+	b->bad = 0;
+	expect_start(b, -ENOMEM);
+}
+
+static void unreadable_superblock_does_not_hide_the_other(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	b->bad_error = -EIO;
+	for (b->bad = 0; b->bad < PAXOS_JOURNAL_SUPERS; b->bad++)
+		expect_start(b, 0);
+	b->bad = 0;
+	b->block[1] = NULL;
+	expect_start(b, -EIO);
+}
+
+static void batch_after_a_gap_in_an_impossible_place_is_refused(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	const u64 at = write_two(b);
+
+	b->block[at] = NULL;
+	b->block[at + 2 * PAXOS_JOURNAL_BATCH] = b->block[b->last];
+	b->block[b->last] = NULL;
+	expect_start(b, -EBADMSG);
+}
+
+/* Three batches are lost at the end, and the last one comes back after a start. */
+static void batch_of_an_abandoned_history_after_a_gap_is_refused(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	u8 *abandoned;
+	u64 at;
+	int i;
+
+	write_once(b, 0);
+	write_two(b);
+	at = b->last;
+	abandoned = b->block[at];
+	for (i = 0; i < 3; i++)
+		b->block[at - i] = NULL;
+	KUNIT_ASSERT_EQ(test, crash(b), 0);
+	b->block[at] = abandoned;
+	expect_start(b, -EBADMSG);
+}
+
+/* Run a scrub on an idle node, and count the findings that count. */
+static int scrub(struct bed *b, struct paxos_scrub_pass *pass)
+{
+	enum paxos_scrub_step step;
+	int repairs = 0, found;
+	const u8 *bytes;
+
+	paxos_scrub_begin(pass, &b->j.ring);
+	while ((step = paxos_scrub_next(pass, &b->j.ring)) != PAXOS_SCRUB_DONE) {
+		KUNIT_ASSERT_EQ(b->test, step, PAXOS_SCRUB_READ);
+		found = bed_read(&b->disk, pass->block, pass->n, &bytes);
+		found = paxos_scrub_check(pass, bytes, found);
+		if (found < 0)
+			return found;
+		if (found && paxos_journal_repair(&b->j, &pass->damage))
+			repairs++;
+		write_all(b);
+	}
+	KUNIT_EXPECT_EQ(b->test, paxos_scrub_left(pass), 0);
+	return repairs;
+}
+
+static void scrub_repairs_each_block_in_use(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_scrub_pass pass;
+	u64 s, place;
+
+	for (s = 1; s <= 10; s++)
+		put(b, s, s < 10 ? 0 : 1, (u8)s, PAXOS_VALUE_MAX);
+	write_all(b);
+	KUNIT_EXPECT_EQ(test, scrub(b, &pass), 0);
+	for (s = 0; s < 4; s++) {
+		place = b->j.ring.tail.place + (b->j.ring.head.place - 1 - b->j.ring.tail.place) * s / 3;
+		b->block[paxos_ring_block(&b->j.ring, place)][40] ^= 1;
+		KUNIT_EXPECT_EQ(test, scrub(b, &pass), 1);
+	}
+	expect_whole(b);
+	for (s = 1; s <= 10; s++)
+		expect_value(b, s, s < 10, (u8)s);
+}
+
+static void scrub_tells_unreadable_batches_from_free_blocks(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_scrub_pass pass;
+
+	b->bad_error = -EIO;
+	b->bad = b->last;
+	KUNIT_EXPECT_EQ(test, scrub(b, &pass), 1);
+	KUNIT_EXPECT_EQ(test, scrub(b, &pass), 0);
+	KUNIT_EXPECT_EQ(test, pass.unreadable, 1);
+	b->bad = b->last + 1;
+	KUNIT_EXPECT_EQ(test, scrub(b, &pass), 0);
+	KUNIT_EXPECT_EQ(test, pass.unreadable, 1);
+	b->bad_error = -ENOMEM;
+	KUNIT_EXPECT_EQ(test, scrub(b, &pass), -ENOMEM);
+}
+
+static void scrub_writes_the_damaged_superblock_first(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_scrub_pass pass;
+	int i;
+
+	for (i = 0; i < 4; i++) {
+		const struct paxos_damage damage = {
+			.supers = 1U << i / 2, .generation = b->j.ring.generation,
+		};
+
+		b->block[i / 2] = NULL;
+		KUNIT_EXPECT_TRUE(test, paxos_journal_repair(&b->j, &damage));
+		write_once(b, 0);
+		KUNIT_EXPECT_NOT_NULL(test, b->block[i / 2]);
+		write_all(b);
+		KUNIT_EXPECT_EQ(test, scrub(b, &pass), 0);
+	}
+	b->block[0] = NULL;
+	b->block[1] = NULL;
+	KUNIT_EXPECT_EQ(test, scrub(b, &pass), 1);
+	expect_whole(b);
+}
+
+static void scrub_finds_a_lost_write_of_a_superblock(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_scrub_pass pass;
+	u8 *old = b->block[0];
+
+	b->block[0] = NULL;
+	restart(b);
+	restart(b);
+	b->block[0] = old;
+	KUNIT_EXPECT_EQ(test, scrub(b, &pass), 1);
+}
+
+/* The ring turns between the plan of each read and the read itself. */
+static void scrub_that_races_with_writes_repairs_nothing(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_scrub_pass pass;
+	const u8 *bytes;
+	int found = 0;
+	u64 until;
+
+	paxos_scrub_begin(&pass, &b->j.ring);
+	while (paxos_scrub_next(&pass, &b->j.ring) == PAXOS_SCRUB_READ) {
+		for (until = b->j.ring.head.place + BLOCKS; b->j.ring.head.place < until;)
+			write_once(b, 0);
+		bed_read(&b->disk, pass.block, pass.n, &bytes);
+		if (!paxos_scrub_check(&pass, bytes, 0))
+			continue;
+		found++;
+		KUNIT_EXPECT_FALSE(test, paxos_journal_repair(&b->j, &pass.damage));
+		/* Otherwise the tail would have passed all batches of the pass. */
+		pass.end = found == 1 ? b->j.ring.head.number : pass.end;
+	}
+	KUNIT_EXPECT_EQ(test, found, 2);
+}
+
+/* The copy under way lacks the lost slots, and the ring has no room for two at once. */
+static void damage_in_a_running_copy_causes_another_after_it(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_damage damage = { .batch = b->j.ring.tail.number };
+	u64 s, first;
+
+	for (s = 1; s <= 28; s++)
+		put(b, s, s == 28 ? 1 : 0, (u8)s, PAXOS_VALUE_MAX);
+	write_all(b);
+	KUNIT_EXPECT_TRUE(test, paxos_journal_repair(&b->j, &damage));
+	write_once(b, 0);
+	first = b->j.copy.from.number;
+	b->block[b->last] = NULL;
+	damage.batch = first;
+	KUNIT_EXPECT_TRUE(test, paxos_journal_repair(&b->j, &damage));
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, b->j.copy.from.number, first);
+	write_all(b);
+	expect_whole(b);
+	expect_full_log(b);
+}
+
 static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(promises_votes_and_values_survive_a_crash),
 	KUNIT_CASE(promise_after_a_saved_vote_survives),
@@ -1428,6 +1818,25 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(batch_in_a_vote_is_remembered),
 	KUNIT_CASE(trim_waits_until_a_quorum_has_saved),
 	KUNIT_CASE(group_from_an_old_journal_is_recovered_and_survives),
+	KUNIT_CASE(trimmed_batch_of_an_idle_node_is_skipped_and_replaced),
+	KUNIT_CASE(gap_of_a_busy_node_is_skipped_after_a_window),
+	KUNIT_CASE(window_of_a_gap_counts_from_the_batch_after_it),
+	KUNIT_CASE(decision_in_memory_settles_no_batch),
+	KUNIT_CASE(gap_with_a_decided_value_is_refused),
+	KUNIT_CASE(gap_that_has_replaced_a_vote_is_refused),
+	KUNIT_CASE(vote_that_only_the_first_reading_gets_is_refused),
+	KUNIT_CASE(unreadable_block_is_refused_only_near_the_end),
+	KUNIT_CASE(unreadable_batch_hides_no_neighbour),
+	KUNIT_CASE(lack_of_memory_is_no_damage),
+	KUNIT_CASE(unreadable_superblock_does_not_hide_the_other),
+	KUNIT_CASE(batch_after_a_gap_in_an_impossible_place_is_refused),
+	KUNIT_CASE(batch_of_an_abandoned_history_after_a_gap_is_refused),
+	KUNIT_CASE(scrub_repairs_each_block_in_use),
+	KUNIT_CASE(scrub_tells_unreadable_batches_from_free_blocks),
+	KUNIT_CASE(scrub_writes_the_damaged_superblock_first),
+	KUNIT_CASE(scrub_finds_a_lost_write_of_a_superblock),
+	KUNIT_CASE(scrub_that_races_with_writes_repairs_nothing),
+	KUNIT_CASE(damage_in_a_running_copy_causes_another_after_it),
 	{}
 };
 

@@ -7,67 +7,13 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 
+#include "disk.h"
 #include "journal/restore.h"
 #include "latency/latency.h"
-#include "sim.h"
 
-#define BLOCK	PAXOS_JOURNAL_BLOCK
 #define SECTOR	512
-#define RECENT	64	/* a fault may strike any of the last RECENT batches */
 #define SPARE	512	/* blocks into which a journal can grow */
 #define ARENA	BIT_ULL(29)	/* bytes of the largest disk */
-
-/* The blocks of a write. */
-struct extent {
-	uint64_t at;
-	uint32_t n;
-};
-
-/**
- * struct sim_disk - a disk and the journal on it
- * @disk: its functions; must be first
- * @journal: the journal of the running node
- * @sim: the run
- * @node: the node
- * @write: the write in flight; @write.n is 0 if no write is in flight
- * @done_at: time when that write ends
- * @writes: number of writes
- * @timer: time of the next write, 0 = none is queued
- * @recent: the blocks of the last batches, by batch number modulo RECENT
- * @unflushed: the last write did not complete, so its bytes may be only in the disk's cache
- * @bad_block: number of a block that cannot be read, 0 = none
- * @bad_flush: the next flush fails
- * @harmed: a fault has struck while the node was down
- * @lost_tail: that fault may have destroyed the last batch
- * @boot: the node's boot counter at the time of the crash
- * @batch: number of the last batch that contained records and became durable
- * @low: first block of a range that was never written
- * @high: first block after that range
- * @bytes: content of the disk
- * @buf: the bytes of the write in flight
- */
-struct sim_disk {
-	struct paxos_disk disk;
-	struct paxos_journal journal;
-	struct sim *sim;
-	struct sim_node *node;
-	struct extent write;
-	uint64_t done_at;
-	uint32_t writes;
-	uint64_t timer;
-	struct extent recent[RECENT];
-	bool unflushed;
-	uint64_t bad_block;
-	bool bad_flush;
-	bool harmed;
-	bool lost_tail;
-	uint32_t boot;
-	uint64_t batch;
-	uint64_t low;
-	uint64_t high;
-	uint8_t *bytes;
-	uint8_t buf[PAXOS_BATCH_BYTES];
-};
 
 /*
  * All runs reuse the same memory for their disks. With new memory, page faults would take most of a
@@ -76,7 +22,7 @@ struct sim_disk {
 static struct sim_disk disks[SIM_NODES];
 
 /* The caller will change the blocks @e. Mark them as written, and return their address. */
-static uint8_t *touch(struct sim_disk *d, struct extent e)
+uint8_t *disk_touch(struct sim_disk *d, struct extent e)
 {
 	if (e.at < d->high)
 		d->low = max(d->low, e.at + e.n);
@@ -90,7 +36,9 @@ static int read_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n, cons
 
 	*bytes = block >= d->low && block + n <= d->high ? (uint8_t *)zeros :
 							   d->bytes + block * BLOCK;
-	return d->bad_block && d->bad_block - block < n ? -EIO : 0;
+	if (d->bad_block && d->bad_block - block < n)
+		return -EIO;
+	return rot_fails_read(d, (struct extent){ block, n }) ? -EIO : 0;
 }
 
 static int write_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n)
@@ -101,9 +49,10 @@ static int write_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n)
 	if (d->unflushed)
 		sim_fail(d->sim, "disk: node %u writes after a write that did not end, without a flush",
 			 d->node->id);
-	memcpy(touch(d, e), d->buf, (size_t)n * BLOCK);
+	memcpy(disk_touch(d, e), d->buf, (size_t)n * BLOCK);
 	if (block >= PAXOS_JOURNAL_SUPERS)
 		d->recent[(d->journal.ring.head.number - 1) % RECENT] = e;
+	rot_written(d, e);
 	return 0;
 }
 
@@ -140,7 +89,7 @@ static struct rng disk_rng(const struct sim_disk *d, enum sim_knob purpose)
 			  sim_fault_id(purpose, d->node->id, (uint8_t)d->node->starts, d->writes));
 }
 
-static bool disk_strikes(struct sim_disk *d, enum sim_knob knob, struct rng *rng)
+bool disk_strikes(struct sim_disk *d, enum sim_knob knob, struct rng *rng)
 {
 	*rng = disk_rng(d, knob);
 	return fault_strikes(d->sim, knob, d->node->id, 0, d->writes, rng);
@@ -173,6 +122,8 @@ void disk_write(struct sim *sim, struct sim_node *node)
 
 	if (!d || d->write.n)
 		return;
+	if (!d->journal.length)
+		rot_repair(d);
 	deadline = d->journal.length ? 0 : paxos_journal_deadline(&d->journal, &node->core);
 	now = node_ms(sim, node);
 	if (deadline > now) {
@@ -203,7 +154,7 @@ static void tear(struct sim_disk *d)
 
 	for (at = 0; at < (size_t)d->write.n * BLOCK; at += SECTOR)
 		if (rng_chance(&rng, share))
-			memcpy(touch(d, d->write) + at, d->buf + at, SECTOR);
+			memcpy(disk_touch(d, d->write) + at, d->buf + at, SECTOR);
 	d->unflushed |= d->write.n;
 	d->write.n = 0;
 }
@@ -220,9 +171,14 @@ static void end_write(struct sim *sim, struct sim_node *node)
 			 d->writes);
 		tear(d);
 	} else {
-		write_blocks(&d->disk, d->write.at, d->write.n);
-		if (d->write.at >= PAXOS_JOURNAL_SUPERS && !sim->unchecked)
+		if (!rot_misdirects(d))
+			write_blocks(&d->disk, d->write.at, d->write.n);
+		if (d->write.at >= PAXOS_JOURNAL_SUPERS && !sim->unchecked) {
+			rot_inspect(d);
 			check_saved(sim, node, d->buf);
+		}
+		d->checked = d->journal.ring.head.number;
+		d->rot.written = d->journal.ring;
 		d->batch = d->journal.durable.batch;
 		sim_note(sim, "node %u has batch %llu on its disk", node->id,
 			 (unsigned long long)d->journal.ring.head.number - 1);
@@ -314,31 +270,58 @@ static bool is_witnessed(const struct sim *sim, const struct sim_node *node)
 }
 
 /*
+ * The checkers normally see a batch when its write ends. But the last batch may have reached the
+ * disk although the node crashed before the write ended. If batches are lost at the end, the
+ * checkers get all others again.
+ */
+static void show_batches(struct sim *sim, struct sim_disk *d, bool all)
+{
+	struct paxos_ring_reader reader = { .disk = &d->disk };
+	const uint32_t n_bad = d->rot.n_bad;
+	struct paxos_ring ring;
+	const uint8_t *batch;
+
+	d->rot.n_bad = 0;
+	paxos_ring_open(&ring, &reader);
+	while (ring.head.number < d->journal.ring.head.number &&
+	       paxos_ring_read(&ring, &reader, &batch) > 0)
+		if (all || ring.head.number > d->checked)
+			check_saved(sim, d->node, batch);
+	d->rot.n_bad = n_bad;
+	d->checked = d->journal.ring.head.number;
+}
+
+/*
  * Start a node. If @keeps is set, the node reads its existing journal. Otherwise the node gets a
  * new journal. Returns false if the operator has to replace the journal.
  */
 bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 {
 	static struct paxos_restore r = { .refill = refill };
-	struct paxos_ring ring;
-	const uint8_t *batch;
+	bool bad_flush, refuses, cut;
 	struct sim_disk *d;
 	struct rng rng;
-	bool bad_flush;
+	int err;
 
 	if (!keeps)
 		format(sim, node);
 	d = node->disk;
 	d->journal = (struct paxos_journal){ .buf = d->buf };
 	bad_flush = d->bad_flush;
-	r.reader.disk = &d->disk;
-	if (paxos_restore(&node->core, &d->journal, &r)) {
+	r.reader = (struct paxos_ring_reader){ .disk = &d->disk };
+	refuses = (d->harmed || d->rot.struck) && rot_tool_refuses(d);
+	err = paxos_restore(&node->core, &d->journal, &r);
+	/* Only a start flushes, and a flaky block makes any two readings differ. */
+	if (refuses != !!err && !bad_flush && !d->rot.reads && !sim->n_damages)
+		sim_fail(sim, "disk: node %u %s, but \"journal check\" disagrees", node->id,
+			 err ? "cannot start" : "starts");
+	if (err) {
 		/*
 		 * A start may fail after the disk was harmed. It may also fail after a bit has
 		 * flipped in memory, because the node may have written a damaged change of the
 		 * membership to its journal. Any other failure is a bug.
 		 */
-		if (!d->harmed && !sim->n_damages)
+		if (!d->harmed && !d->rot.struck && !sim->n_damages)
 			sim_fail(sim, "disk: node %u cannot start: %s", node->id, r.reader.why);
 		sim_note(sim, "node %u cannot start: %s", node->id, r.reader.why);
 		sim->plan.doom |= !d->harmed;
@@ -358,23 +341,22 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 	if (rng_chance(&rng, 300) && !is_timed(sim))
 		d->journal.unused = PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX -
 				    sizeof(struct paxos_journal_batch) - rng_below(&rng, 512);
+	rot_start(d);
 	if (!keeps)
 		return true;
+	cut = d->journal.ring.head.number <= d->checked;
 	if (node->core.batch < d->batch && !node->old) {
-		if (!d->lost_tail)
+		if (!d->lost_tail && !rot_has_spoiled(d, d->batch))
 			sim_fail(sim, "disk: node %u takes damage for a torn tail", node->id);
+		/* Unlike harm, rot does not spare a quorum. */
+		sim->plan.doom |= !d->harmed;
 		if (!is_witnessed(sim, node))
 			return false;
 		node->old = true;
 	}
-	/*
-	 * Pass all batches on the disk to the checkers. The checkers normally see a batch when its
-	 * write ends. But the last batch may have reached the disk although the node crashed before
-	 * the write ended.
-	 */
-	paxos_ring_open(&ring, &r.reader);
-	while (paxos_ring_read(&ring, &r.reader, &batch) > 0)
-		check_saved(sim, node, batch);
+	show_batches(sim, d, cut || node->old);
+	if (!cut && !node->old)
+		durable_restored(sim, node);
 	sim_note(sim, "node %u starts with its journal: batch %llu, prefix %llu", node->id,
 		 (unsigned long long)node->core.batch, (unsigned long long)node->core.log.prefix);
 	d->harmed = false;
@@ -422,20 +404,20 @@ void disk_harm(struct sim *sim, struct sim_node *node)
 		d->bad_block = d->bad_flush ? 0 : e.at;
 		break;
 	case 1:
-		touch(d, e)[rng_below(&rng, 256)] ^= (uint8_t)(1 << rng_below(&rng, 8));
+		disk_touch(d, e)[rng_below(&rng, 256)] ^= (uint8_t)(1 << rng_below(&rng, 8));
 		break;
 	case 2:
 		/* Move the batch, as if the disk had written it to the wrong place. */
 		to = (struct extent){ PAXOS_JOURNAL_SUPERS + rng_below(&rng, 400), e.n };
-		memcpy(d->buf, touch(d, e), (size_t)e.n * BLOCK);
-		memset(touch(d, e), 0, (size_t)e.n * BLOCK);
-		memcpy(touch(d, to), d->buf, (size_t)e.n * BLOCK);
+		memcpy(d->buf, disk_touch(d, e), (size_t)e.n * BLOCK);
+		memset(disk_touch(d, e), 0, (size_t)e.n * BLOCK);
+		memcpy(disk_touch(d, to), d->buf, (size_t)e.n * BLOCK);
 		d->lost_tail = true;
 		break;
 	default:
 		for (back++; back--; number--)
 			if (d->recent[number % RECENT].n)
-				memset(touch(d, d->recent[number % RECENT]), 0, BLOCK);
+				memset(disk_touch(d, d->recent[number % RECENT]), 0, BLOCK);
 		d->lost_tail = true;
 	}
 	sim_note(sim, "the disk of node %u is harmed (harm:%u:%u)", node->id, node->id, d->writes);

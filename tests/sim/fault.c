@@ -203,6 +203,7 @@ void fault_tick(struct sim *sim)
 
 	queue_push(sim, (struct sim_event){ .at = sim->now + TICK, .type = SIM_FAULT });
 	if (sim->calm) {
+		rot_tick(sim);
 		sim->lost = damage_is_final(sim) || lie_is_final(sim);
 		return;
 	}
@@ -218,6 +219,7 @@ void fault_tick(struct sim *sim)
 		remote_end_epoch(sim, &sim->node[rng_below(&rng, sim->n_nodes)]);
 	if (fault_chance(sim, KNOB_flip, &rng))
 		damage_strike(sim, &sim->node[rng_below(&rng, sim->n_nodes)], &rng);
+	rot_tick(sim);
 	strike_listed(sim);
 	if (sim->plan.lie)
 		lie_tick(sim);

@@ -140,7 +140,10 @@ struct story;
 	X(event, 0, 6, FIXED, 0, 0, "latency: see enum event in latency/latency.h; 0: none") \
 	X(victim, 0, 7, FIXED, 0, 0, "latency: seat of the host that the event strikes") \
 	X(freeze, 0, 1000000, FIXED, 0, 0, "latency: us for which a host or a disk stalls") \
-	X(worst, 0, 60000000, FIXED, 0, 0, "latency: target for the worst request in us; 0: none")
+	X(worst, 0, 60000000, FIXED, 0, 0, "latency: target for the worst request in us; 0: none") \
+	X(rot, 0, 1000, FAULT, 1, 60, "blocks of a running disk go bad, per mille of ticks") \
+	X(misdirect, 0, 1000, FAULT, 1, 10, "disk writes that hit other blocks, per mille") \
+	X(scrub, 0, 1000, FAULT, 1, 100, "the nodes scrub their journals, per mille of ticks")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

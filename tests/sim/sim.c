@@ -296,6 +296,8 @@ static bool is_settled(struct sim *sim)
 {
 	uint32_t i;
 
+	if (rot_unhealed(sim))
+		return false;
 	if (sim_is_stuck(sim))
 		return sim->now > sim->end + 5000000;
 	for (i = 0; i < sim->n_nodes; i++)
@@ -362,6 +364,8 @@ static void run(struct sim *sim)
 		if (sim->calm && (is_settled(sim) || sim->now > sim->end + calm))
 			break;
 	}
+	if (!sim->failed && sim->calm && rot_unhealed(sim))
+		sim_fail(sim, "disk: node %u does not repair its journal", rot_unhealed(sim)->id);
 	/* A scene of latency ends under load, so its logs differ. */
 	if (!sim->failed && !is_timed(sim))
 		check_end(sim);

@@ -59,7 +59,7 @@ u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_cor
 	if (!may_write(j, core))
 		return U64_MAX;
 	if (core->awaited > core->durable || j->pass.next || j->copy.from.number || j->supers ||
-	    j->wanted > j->ring.blocks)
+	    j->wanted > j->ring.blocks || paxos_journal_is_damaged(j))
 		return 0;
 	return has_news(j, core) ? j->at + PAXOS_JOURNAL_IDLE_MS : U64_MAX;
 }
@@ -185,6 +185,41 @@ static void grow_ring(struct paxos_journal *j)
 	j->supers = PAXOS_JOURNAL_SUPERS;
 }
 
+/**
+ * paxos_journal_repair - plan the writes that replace what a scrub has found damaged
+ * @j: the journal; no write is in flight or begun
+ * @damage: the finding
+ *
+ * P32b: the scrub reads while the journal is written. So a finding counts only if its batch is still
+ * needed, or if no superblock has been written since.
+ *
+ * Context: any, under the group's lock.
+ * Return: true if the finding counts, and is new.
+ */
+bool paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *damage)
+{
+	struct paxos_ring *ring = &j->ring;
+
+	if (damage->batch >= ring->tail.number && damage->batch > j->damaged) {
+		j->damaged = damage->batch;
+		return true;
+	}
+	if (!damage->supers || damage->generation != ring->generation || j->supers == 1)
+		return false;
+	/* Write the damaged one first, because a power cut may tear the write. */
+	if (damage->supers == 1U << (ring->generation % PAXOS_JOURNAL_SUPERS))
+		ring->generation++;
+	j->supers = PAXOS_JOURNAL_SUPERS;
+	return true;
+}
+
+static bool needs_copy(const struct paxos_journal *j)
+{
+	/* A copy that begins after the wrap ends before the old tail, so it does not wrap. */
+	return is_crowded(j) || paxos_journal_is_damaged(j) ||
+	       (j->grow_to > j->ring.blocks && is_wrapped(&j->ring));
+}
+
 static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 {
 	const struct paxos_ring *ring = &j->ring;
@@ -201,9 +236,7 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 	j->pass.scan = 0;
 	j->pass.release = j->pass.record;
 	j->grow_to = j->wanted;
-	/* A copy that begins after the wrap ends before the old tail, so it does not wrap. */
-	if (!j->copy.from.number &&
-	    (is_crowded(j) || (j->grow_to > ring->blocks && is_wrapped(ring)))) {
+	if (!j->copy.from.number && needs_copy(j)) {
 		j->copy.from = ring->head;
 		/*
 		 * Slots above j->top are not in the ring yet. Do not copy them, because their
@@ -380,6 +413,9 @@ static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 		w.flags |= PAXOS_JOURNAL_EQUIVOCATED;
 	if (paxos_core_has_old_votes(core))
 		w.flags |= PAXOS_JOURNAL_OLD_VOTES;
+	/* P32a: the prefix in memory may be higher, but a crash would lose it. */
+	if (j->top <= j->durable.prefix)
+		w.flags |= PAXOS_JOURNAL_SETTLED;
 	j->trim = log->trim;
 	j->node = j->length;
 	j->length += sizeof(w);

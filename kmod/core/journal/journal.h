@@ -9,6 +9,7 @@
 #define _PAXOS_CORE_JOURNAL_H
 
 #include "ring.h"
+#include "scrub.h"
 #include "state/event.h"
 
 /*
@@ -67,6 +68,7 @@ struct paxos_journal_cut {
  * @wanted: blocks to which the ring is to grow; the caller raises it under the group's lock, once
  *	the disk has them
  * @grow_to: value of @wanted when the last batch was begun
+ * @damaged: number of a damaged batch, 0 = none; the log is copied until the tail is above it
  * @copy_above: when more than this many blocks of the ring are in use, trimmed batches are freed.
  *	If that is not enough, a copy of the log begins.
  * @unused: a batch takes no further changed slot once less than this much room is left; tests raise
@@ -94,6 +96,7 @@ struct paxos_journal {
 	struct paxos_ring ring;
 	u64 wanted;
 	u64 grow_to;
+	u64 damaged;
 	u64 copy_above;
 	u32 unused;
 	u8 *buf;
@@ -120,9 +123,15 @@ static inline bool paxos_journal_has_backlog(const struct paxos_journal *j)
 	return j->pass.next || j->durable.record < j->pass.record || j->copy.from.number;
 }
 
+static inline bool paxos_journal_is_damaged(const struct paxos_journal *j)
+{
+	return j->damaged >= j->ring.tail.number;
+}
+
 u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_core *core);
 void paxos_journal_add_cut(struct paxos_journal *j, const struct paxos_ring_mark *at);
 void paxos_journal_free(struct paxos_journal *j);
+bool paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *damage);
 bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core);
 int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n);
 void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxos_event *ev);

@@ -18,6 +18,7 @@
 #define CHUNK		1024
 
 #define WHY_INVALID	paxos_ring_invalid
+#define WHY_CHANGED	"the journal changed while it was read"
 #define WHY_LONG	"the log in the journal is longer than log-size: raise log-size"
 
 static int restore_refuse(struct paxos_restore *r, const char *why)
@@ -118,6 +119,7 @@ static int restore_slot(struct paxos_restore *r, struct paxos_core *core,
 	return 0;
 }
 
+/* P32a: this reading judges its own gaps, because a block that the first one got may fail now. */
 static int restore_slots(struct paxos_restore *r, struct paxos_core *core, struct paxos_journal *j)
 {
 	struct paxos_ring ring = j->ring;
@@ -127,11 +129,12 @@ static int restore_slots(struct paxos_restore *r, struct paxos_core *core, struc
 	int err;
 	u32 at;
 
-	for (ring.head = ring.tail; ring.head.number < j->ring.head.number;) {
+	paxos_ring_rewind(&ring, &r->reader);
+	while (ring.head.number < j->ring.head.number) {
 		paxos_journal_add_cut(j, &ring.head);
 		err = paxos_ring_read(&ring, &r->reader, &batch);
 		if (err <= 0)
-			return err ? err : restore_refuse(r, "the journal changed while it was read");
+			return err ? err : restore_refuse(r, WHY_CHANGED);
 		memcpy(&head, batch, sizeof(head));
 		for (at = sizeof(head); at < be32_to_cpu(head.node);
 		     at += paxos_ring_slot_size(be32_to_cpu(w.length))) {
@@ -142,7 +145,10 @@ static int restore_slots(struct paxos_restore *r, struct paxos_core *core, struc
 		}
 		j->top = core->log.top;
 	}
-	return 0;
+	if (ring.before != j->ring.before)
+		return restore_refuse(r, WHY_CHANGED);
+	j->damaged = max(j->damaged, r->reader.gaps.last);
+	return paxos_ring_check_open(&r->reader, &r->node);
 }
 
 static void restore_members(const struct paxos_restore *r, struct paxos_core *core)
@@ -316,10 +322,12 @@ static int restore_log(struct paxos_restore *r, struct paxos_core *core, struct 
 	paxos_value_put(r->no_op);
 	log->window = r->first.options.window;
 	paxos_pool_set_limit(log->pool, limit);
-	if (!err)
-		err = restore_prefix(r, core);
 	if (err)
 		return err;
+	/* P32a: the running hash shows whether a gap has held a decided value. */
+	err = restore_prefix(r, core);
+	if (err)
+		return err == -EBADMSG && r->reader.gaps.lost ? paxos_ring_refuse(&r->reader) : err;
 	restore_open(log);
 	paxos_pool_drain(log->pool);
 	return log->pool->used > limit + limit / 8 ? restore_refuse(r, WHY_LONG) : 0;
@@ -426,6 +434,8 @@ int paxos_restore(struct paxos_core *core, struct paxos_journal *j, struct paxos
 	paxos_outbox_init(&r->ob);
 	err = open_journal(r, core, &j->ring) ? : paxos_ring_check(&j->ring, &r->reader, r->bytes);
 	j->copy_above = j->ring.blocks / 2;
+	j->damaged = r->reader.gaps.last;
+	r->unreadable = r->reader.unreadable;
 	if (err > 0)
 		err = restore_node(r, core, j, (u32)err);
 	paxos_outbox_release(&r->ob);

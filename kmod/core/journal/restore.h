@@ -14,6 +14,7 @@
  * @no_op: the last no-op that was read, or NULL; later slots with the same no-op share this value
  * @first: the first membership
  * @descent: the recoveries of the group
+ * @unreadable: number of reads that have failed in the search for the journal's end
  * @node: the node's state as the last batch stores it, without the log
  * @bytes: @node and all bytes that follow it in the batch
  *
@@ -26,6 +27,7 @@ struct paxos_restore {
 	struct paxos_value *no_op;
 	struct paxos_membership first;
 	struct paxos_descent descent;
+	u32 unreadable;
 	union {
 		struct paxos_journal_node node;
 		u8 bytes[PAXOS_BATCH_NODE_MAX];

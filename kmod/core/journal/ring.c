@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* This file writes, finds and checks the superblocks and batches of a journal. P30, P32 */
+/* This file writes, finds and checks the superblocks and batches of a journal. P30 to P32b */
 
 #include "ring.h"
+#include "state/chain.h"
 #include "types/digest.h"
 
 static_assert(sizeof(struct paxos_journal_super) == 88, "no holes");
@@ -16,7 +17,14 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
  */
 #define SLACK		(16ULL * PAXOS_BATCH_BYTES)
 
+/* A disk that fails more reads is dead, and each further read may take seconds. */
+#define UNREADABLE_MAX	128
+
+/* A batch and the next one begin within this many blocks, even if the ring wraps between them. */
+#define END_BLOCKS	(2 * PAXOS_JOURNAL_BATCH)
+
 #define WHY_DAMAGED	paxos_ring_damaged
+#define WHY_UNREADABLE	"the disk cannot read the journal"
 
 const char paxos_ring_damaged[] =
 	"the journal is damaged: replace it by a new one";
@@ -112,12 +120,6 @@ u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block)
 	return ++ring->generation % PAXOS_JOURNAL_SUPERS;
 }
 
-/* Count the blocks from @place to the point where the ring wraps around. */
-static u64 blocks_left(const struct paxos_ring *ring, u64 place)
-{
-	return ring->blocks - place % ring->blocks;
-}
-
 /* Move the head past a batch. */
 static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_batch *w)
 {
@@ -126,8 +128,8 @@ static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_bat
 	ring->before = be64_to_cpu(w->checksum);
 	head->number++;
 	head->place += DIV_ROUND_UP(be32_to_cpu(w->length), PAXOS_JOURNAL_BLOCK);
-	if (blocks_left(ring, head->place) < PAXOS_JOURNAL_BATCH)
-		head->place += blocks_left(ring, head->place);
+	if (paxos_ring_left(ring, head->place) < PAXOS_JOURNAL_BATCH)
+		head->place += paxos_ring_left(ring, head->place);
 }
 
 /**
@@ -170,7 +172,7 @@ static int read_blocks(struct paxos_ring_reader *reader, u64 block, u32 n)
 
 	reader->n = 0;
 	if (err)
-		reader->why = "the disk cannot read the journal";
+		reader->why = WHY_UNREADABLE;
 	return err;
 }
 
@@ -184,7 +186,16 @@ static void take_super(struct paxos_ring *ring, const struct paxos_journal_super
 	ring->tail.place = be64_to_cpu(w->place);
 	ring->tail.number = be64_to_cpu(w->number);
 	ring->reached = be64_to_cpu(w->reached);
+}
+
+/* Begin a new reading at the oldest batch that is still needed. */
+void paxos_ring_rewind(struct paxos_ring *ring, struct paxos_ring_reader *reader)
+{
 	ring->head = ring->tail;
+	reader->failed = 0;
+	reader->unreadable = 0;
+	reader->boot = 0;
+	memset(&reader->gaps, 0, sizeof(reader->gaps));
 }
 
 /**
@@ -199,18 +210,22 @@ int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 {
 	const char *why = "this is no journal: make one with \"paxosctl journal create\"";
 	struct paxos_journal_super w;
-	int i, err;
+	int i, err, unreadable = 0;
 
 	memset(ring, 0, sizeof(*ring));
 	reader->supers = 0;
 	reader->version = 0;
 	if (reader->disk->blocks < PAXOS_JOURNAL_SUPERS)
 		return reader_refuse(reader, why);
-	err = read_blocks(reader, 0, PAXOS_JOURNAL_SUPERS);
-	if (err)
-		return err;
 	for (i = 0; i < PAXOS_JOURNAL_SUPERS; i++) {
-		memcpy(&w, reader->bytes + i * PAXOS_JOURNAL_BLOCK, sizeof(w));
+		err = read_blocks(reader, (u64)i, 1);
+		if (paxos_ring_is_bad_block(err)) {
+			unreadable = err;
+			continue;
+		}
+		if (err)
+			return err;
+		memcpy(&w, reader->bytes, sizeof(w));
 		if (be64_to_cpu(w.magic) != PAXOS_JOURNAL_MAGIC)
 			continue;
 		why = WHY_DAMAGED;
@@ -224,61 +239,85 @@ int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 		if (be64_to_cpu(w.generation) > ring->generation)
 			take_super(ring, &w);
 	}
+	if (unreadable && !reader->supers)
+		return unreadable;
 	if (ring->blocks < PAXOS_JOURNAL_BATCH || ring->tail.place > U64_MAX / 2 ||
-	    blocks_left(ring, ring->tail.place) < PAXOS_JOURNAL_BATCH)
+	    paxos_ring_left(ring, ring->tail.place) < PAXOS_JOURNAL_BATCH)
 		return reader_refuse(reader, why);
 	if (ring->blocks > reader->disk->blocks - PAXOS_JOURNAL_SUPERS)
 		return reader_refuse(reader, "the journal is shorter than when it was made");
+	paxos_ring_rewind(ring, reader);
 	return 0;
 }
 
 /*
  * Get the bytes of @n blocks. The blocks must not cross the end of the ring. Most batches are
- * short, so read ahead, and serve the following calls from the same buffer.
+ * short, so read ahead, and serve the following calls from the same buffer. Where a long read has
+ * failed, read only what is asked for, so that a bad block does not hide its neighbours.
  */
 static int load_blocks(const struct paxos_ring *ring, struct paxos_ring_reader *reader, u64 place,
 		       u32 n, const u8 **bytes)
 {
-	int err;
+	while (place < reader->place || place + n > reader->place + reader->n) {
+		const u32 most = (u32)min_t(u64, paxos_ring_left(ring, place), PAXOS_JOURNAL_BATCH);
+		const u32 count = place < reader->failed ? n : most;
+		const int err = read_blocks(reader, paxos_ring_block(ring, place), count);
 
-	if (place < reader->place || place + n > reader->place + reader->n) {
-		n = (u32)min_t(u64, blocks_left(ring, place), PAXOS_JOURNAL_BATCH);
-		err = read_blocks(reader, paxos_ring_block(ring, place), n);
-		if (err)
+		if (!err) {
+			reader->place = place;
+			reader->n = count;
+		} else if (count > n && paxos_ring_is_bad_block(err)) {
+			reader->failed = place + count;
+		} else {
 			return err;
-		reader->place = place;
-		reader->n = n;
+		}
 	}
 	*bytes = reader->bytes + (place - reader->place) * PAXOS_JOURNAL_BLOCK;
 	return 0;
 }
 
 /*
- * Does an intact batch begin at @place? Ignore a batch whose number is below ring->head.number,
- * because such a batch is left over from an earlier turn of the ring. Returns 1 if there is a
- * batch, 0 if there is none, or the errno of the disk.
+ * Get the number of blocks of the batch with the header @w, or 0 if no such batch can begin at
+ * @place. A batch whose number is below ring->head.number is left over from an earlier turn.
  */
+static u32 batch_blocks(const struct paxos_ring *ring, u64 place,
+			const struct paxos_journal_batch *w)
+{
+	const u32 length = be32_to_cpu(w->length);
+
+	if (be64_to_cpu(w->number) < ring->head.number || length < sizeof(*w) ||
+	    length > PAXOS_BATCH_BYTES ||
+	    length > paxos_ring_left(ring, place) * PAXOS_JOURNAL_BLOCK)
+		return 0;
+	return DIV_ROUND_UP(length, PAXOS_JOURNAL_BLOCK);
+}
+
+static bool is_intact(const struct paxos_ring *ring, const u8 *batch,
+		      const struct paxos_journal_batch *w)
+{
+	return be64_to_cpu(w->checksum) == batch_checksum(ring, batch, be32_to_cpu(w->length));
+}
+
+/* Does an intact batch begin at @place? Returns 1 if so, 0 if not, or the errno of the disk. */
 static int find_batch(const struct paxos_ring *ring, struct paxos_ring_reader *reader, u64 place,
 		      const u8 **batch)
 {
 	struct paxos_journal_batch w;
-	u32 length;
+	u32 blocks;
 	int err;
 
 	err = load_blocks(ring, reader, place, 1, batch);
 	if (err)
 		return err;
 	memcpy(&w, *batch, sizeof(w));
-	length = be32_to_cpu(w.length);
-	if (be64_to_cpu(w.number) < ring->head.number || length < sizeof(w) ||
-	    length > PAXOS_BATCH_BYTES || length > blocks_left(ring, place) * PAXOS_JOURNAL_BLOCK)
+	blocks = batch_blocks(ring, place, &w);
+	if (!blocks)
 		return 0;
-	err = load_blocks(ring, reader, place, DIV_ROUND_UP(length, PAXOS_JOURNAL_BLOCK), batch);
+	err = load_blocks(ring, reader, place, blocks, batch);
 	if (err)
 		return err;
 	/* A bad disk may return another header when the block is read again. */
-	return !memcmp(&w, *batch, sizeof(w)) &&
-	       be64_to_cpu(w.checksum) == batch_checksum(ring, *batch, length);
+	return !memcmp(&w, *batch, sizeof(w)) && is_intact(ring, *batch, &w);
 }
 
 /* Do the bytes from @at to @end consist of whole slots? */
@@ -313,54 +352,138 @@ static bool is_well_formed(const u8 *batch, const struct paxos_journal_batch *w)
 	       has_slots(batch, at + paxos_ring_node_size(&node), length);
 }
 
-/**
- * paxos_ring_read - read the batch at the head, and move the head past it
- * @ring: the ring
- * @reader: provides the disk
- * @batch: set to the batch, which is valid until the next read; its lengths are checked
- *
- * Context: process; sleeps if the disk does.
- * Return: 1 if there is a batch, 0 if there is none, -EBADMSG, or the errno of the disk.
- */
-int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, const u8 **batch)
+/* P30: is @w the header of the batch that belongs at the head? */
+static bool is_next(const struct paxos_ring *ring, const struct paxos_journal_batch *w)
 {
-	const int found = find_batch(ring, reader, ring->head.place, batch);
-	struct paxos_journal_batch w;
+	return be64_to_cpu(w->number) == ring->head.number &&
+	       (ring->head.number == ring->tail.number || be64_to_cpu(w->before) == ring->before);
+}
 
-	if (found <= 0)
-		return found;
-	memcpy(&w, *batch, sizeof(w));
-	if (be64_to_cpu(w.number) != ring->head.number || !is_well_formed(*batch, &w) ||
-	    (ring->head.number != ring->tail.number && be64_to_cpu(w.before) != ring->before))
+/* Can the batch @number begin at @place, if all batches from the head up to it are lost? */
+static bool is_in_place(const struct paxos_ring *ring, u64 place, u64 number)
+{
+	const u64 lost = number - ring->head.number, distance = place - ring->head.place;
+
+	if (!lost)
+		return !distance;
+	return lost <= distance && distance < (lost + 1) * PAXOS_JOURNAL_BATCH &&
+	       paxos_ring_left(ring, place) >= PAXOS_JOURNAL_BATCH;
+}
+
+/* Move the head past the intact @batch at @place, and past the lost batches before it. */
+static int take_batch(struct paxos_ring *ring, struct paxos_ring_reader *reader, u64 place,
+		      const u8 *batch)
+{
+	struct paxos_ring_gaps *gaps = &reader->gaps;
+	struct paxos_journal_node node;
+	struct paxos_journal_batch w;
+	u64 number;
+
+	memcpy(&w, batch, sizeof(w));
+	if (!is_well_formed(batch, &w))
 		return reader_refuse(reader, WHY_DAMAGED);
+	memcpy(&node, batch + be32_to_cpu(w.node), sizeof(node));
+	number = be64_to_cpu(w.number);
+	if (number > ring->head.number) {
+		/* No checksum links the two sides of a gap, but an abandoned history is older. */
+		if (be32_to_cpu(node.boot) < reader->boot)
+			return reader_refuse(reader, WHY_DAMAGED);
+		if (!gaps->lost)
+			gaps->first = ring->head;
+		gaps->lost += number - ring->head.number;
+		gaps->last = number - 1;
+		gaps->prefix = be64_to_cpu(node.prefix);
+		gaps->open = true;
+		ring->head = (struct paxos_ring_mark){ place, number };
+	} else if (!is_next(ring, &w)) {
+		return reader_refuse(reader, WHY_DAMAGED);
+	}
+	if (node.flags & PAXOS_JOURNAL_SETTLED)
+		gaps->open = false;
+	reader->boot = be32_to_cpu(node.boot);
 	ring_advance(ring, &w);
 	return 1;
 }
 
-/*
- * Called if there is no valid batch at the head. P32: the journal is damaged if the superblock says
- * that the missing batch was durable. It is also damaged if a later batch is anywhere in the ring.
- * Otherwise the journal ends here, because the write of the missing batch was interrupted or never
- * began. A node sends an answer only after the write has completed, so no answer relies on that
- * batch.
+/**
+ * paxos_ring_read - read the next intact batch, and move the head past it
+ * @ring: the ring
+ * @reader: provides the disk, and records the damaged batches that this call skips
+ * @batch: set to the batch, which is valid until the next read; its lengths are checked
+ *
+ * P32: if no later batch is anywhere in the ring, the journal ends here, because the write of the
+ * missing batch was interrupted or never began. A node sends an answer only after the write has
+ * completed, so no answer relies on that batch. But the journal is damaged if a superblock or a
+ * misplaced batch shows that the missing batch was durable. And its end is not known if the disk
+ * cannot read a block at which the missing batch or the next one may begin.
+ *
+ * Context: process; sleeps if the disk does; O(length of the ring) at the end of the journal.
+ * Return: 1 if there is a batch, 0 at the end, -EBADMSG, or the errno of the disk.
  */
-static int check_end(const struct paxos_ring *ring, struct paxos_ring_reader *reader)
+int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, const u8 **batch)
 {
-	int found = ring->head.number < ring->reached;
-	u64 place = ring->head.place;
-	const u8 *batch;
+	struct paxos_journal_batch w;
+	bool unknown = false;
+	u64 place;
+	int found;
 
-	while (!found && ++place < ring->tail.place + ring->blocks)
-		found = find_batch(ring, reader, place, &batch);
-	return found > 0 ? reader_refuse(reader, WHY_DAMAGED) : found;
+	for (place = ring->head.place; place < ring->tail.place + ring->blocks; place++) {
+		found = find_batch(ring, reader, place, batch);
+		if (found < 0) {
+			if (!paxos_ring_is_bad_block(found) || ++reader->unreadable > UNREADABLE_MAX)
+				return found;
+			if (place - ring->head.place < END_BLOCKS) {
+				reader->gaps.error = found;
+				unknown = true;
+			}
+		}
+		if (found <= 0)
+			continue;
+		memcpy(&w, *batch, sizeof(w));
+		if (is_in_place(ring, place, be64_to_cpu(w.number)))
+			return take_batch(ring, reader, place, *batch);
+		ring->reached = max(ring->reached, be64_to_cpu(w.number) + 1);
+	}
+	return unknown || ring->head.number < ring->reached ? paxos_ring_refuse(reader) : 0;
+}
+
+/*
+ * Refuse a journal that lacks a batch. A disk that fails a read may work again later, so do not
+ * advise a new journal then.
+ */
+int paxos_ring_refuse(struct paxos_ring_reader *reader)
+{
+	if (!reader->gaps.error)
+		return reader_refuse(reader, WHY_DAMAGED);
+	reader->why = WHY_UNREADABLE;
+	return reader->gaps.error;
+}
+
+/**
+ * paxos_ring_check_open - refuse gaps that may have held a promise or vote in an open instance
+ * @reader: has read all batches
+ * @last: the base record of the last batch
+ *
+ * P32a: no slot of a batch is more than a window above the prefix of that batch, and the prefix
+ * never falls. An idle group never gets a window further, but it marks its batches as settled.
+ *
+ * Return: 0, -EBADMSG, or the errno of the disk.
+ */
+int paxos_ring_check_open(struct paxos_ring_reader *reader, const struct paxos_journal_node *last)
+{
+	const u64 highest = reader->gaps.prefix + be32_to_cpu(last->options.window);
+
+	if (reader->gaps.open && highest > be64_to_cpu(last->prefix))
+		return paxos_ring_refuse(reader);
+	return 0;
 }
 
 /**
  * paxos_ring_check - read the whole journal, and find its end
  * @ring: the ring after paxos_ring_open(); its head is moved past the last valid batch
- * @reader: provides the disk
- * @node: buffer of PAXOS_BATCH_NODE_MAX bytes; gets the &struct paxos_journal_node of the last
- *	valid batch, and all bytes that follow it in that batch
+ * @reader: provides the disk. If it has gaps afterwards, the caller must check the decided values.
+ * @node: buffer of PAXOS_BATCH_NODE_MAX bytes, aligned to 8; gets the &struct paxos_journal_node
+ *	of the last valid batch, and all bytes that follow it in that batch
  *
  * Context: process; sleeps if the disk does; O(length of the ring).
  * Return: number of bytes in @node, 0 if there is no batch, -EBADMSG, or the errno of the disk.
@@ -377,7 +500,104 @@ int paxos_ring_check(struct paxos_ring *ring, struct paxos_ring_reader *reader, 
 		length = be32_to_cpu(w.length) - be32_to_cpu(w.node);
 		memcpy(node, batch + be32_to_cpu(w.node), length);
 	}
-	if (!err)
-		err = check_end(ring, reader);
+	if (!err && length)
+		err = paxos_ring_check_open(reader, (const void *)node);
 	return err ? err : (int)length;
+}
+
+/* Store the id of each value in @batch whose instance is among the @n after @trim. */
+static void collect_ids(const u8 *batch, u64 trim, u64 n, struct paxos_wire_vid *ids)
+{
+	struct paxos_journal_batch head;
+	struct paxos_journal_slot w;
+	u32 at;
+
+	memcpy(&head, batch, sizeof(head));
+	for (at = sizeof(head); at < be32_to_cpu(head.node);
+	     at += paxos_ring_slot_size(be32_to_cpu(w.length))) {
+		memcpy(&w, batch + at, sizeof(w));
+		if (be64_to_cpu(w.instance) - trim - 1 < n)
+			ids[be64_to_cpu(w.instance) - trim - 1] = w.value;
+	}
+}
+
+/**
+ * paxos_ring_check_decided - refuse gaps that have held a decided value, without loading the log
+ * @ring: the ring after paxos_ring_check()
+ * @reader: provides the disk
+ * @last: the base record of the last batch
+ * @ids: zeroed memory for each instance after the trim point, up to the decided prefix
+ *
+ * P32a: a start gets the same result from the running hash of the log that it has loaded.
+ *
+ * Context: process; sleeps if the disk does.
+ * Return: 0, -EBADMSG, or the errno of the disk.
+ */
+int paxos_ring_check_decided(const struct paxos_ring *ring, struct paxos_ring_reader *reader,
+			     const struct paxos_journal_node *last, struct paxos_wire_vid *ids)
+{
+	const u64 trim = be64_to_cpu(last->trim), n = be64_to_cpu(last->prefix) - trim;
+	u64 key[2], hash = be64_to_cpu(last->trim_hash), i;
+	struct paxos_ring again = *ring;
+	const u8 *batch;
+	int err;
+
+	paxos_ring_rewind(&again, reader);
+	while (again.head.number < ring->head.number) {
+		err = paxos_ring_read(&again, reader, &batch);
+		if (err <= 0)
+			return err ? : paxos_ring_refuse(reader);
+		collect_ids(batch, trim, n, ids);
+	}
+	paxos_digest_key(key, last->origin);
+	for (i = 0; i < n; i++) {
+		const struct paxos_vid id = {
+			.client = be64_to_cpu(ids[i].client),
+			.sequence = be64_to_cpu(ids[i].sequence),
+			.digest = be64_to_cpu(ids[i].digest),
+		};
+
+		hash = paxos_chain_next(hash, key, trim + 1 + i, &id);
+	}
+	return hash == be64_to_cpu(last->hash) ? 0 : paxos_ring_refuse(reader);
+}
+
+/* Is @bytes the superblock that @ring has last written to @block? */
+bool paxos_ring_verify_super(const struct paxos_ring *ring, u64 block, const u8 *bytes)
+{
+	const u64 generation = ring->generation - (ring->generation - block) % PAXOS_JOURNAL_SUPERS;
+	struct paxos_journal_super w;
+
+	memcpy(&w, bytes, sizeof(w));
+	return be64_to_cpu(w.checksum) == super_checksum(&w) &&
+	       !memcmp(w.id, ring->id, sizeof(w.id)) && be64_to_cpu(w.generation) == generation;
+}
+
+/**
+ * paxos_ring_verify - move the head past the batches that lie wholly in some blocks
+ * @ring: the ring
+ * @bytes: the blocks from the head on, which must contain at least one whole batch
+ * @n: number of these blocks; the batch after the last one that was written begins after them
+ *
+ * Return: false if the head has stopped at a damaged batch.
+ */
+bool paxos_ring_verify(struct paxos_ring *ring, const u8 *bytes, u32 n)
+{
+	const u64 first = ring->head.place;
+	struct paxos_journal_batch w;
+	u32 blocks;
+
+	while (ring->head.place < first + n) {
+		const u64 at = ring->head.place - first;
+		const u8 *batch = bytes + at * PAXOS_JOURNAL_BLOCK;
+
+		memcpy(&w, batch, sizeof(w));
+		blocks = batch_blocks(ring, ring->head.place, &w);
+		if (at + blocks > n)
+			return at > 0;
+		if (!blocks || !is_intact(ring, batch, &w) || !is_next(ring, &w))
+			return false;
+		ring_advance(ring, &w);
+	}
+	return true;
 }

@@ -70,11 +70,33 @@ struct paxos_ring {
 };
 
 /**
+ * struct paxos_ring_gaps - the damaged batches that a reading has skipped. P32a
+ * @lost: number of these batches
+ * @first: the first of them
+ * @last: number of the last of them, 0 = none
+ * @prefix: decided prefix in the batch after @last
+ * @open: no batch after @last has PAXOS_JOURNAL_SETTLED
+ * @error: errno of a block in a gap that cannot be read, or 0
+ */
+struct paxos_ring_gaps {
+	u64 lost;
+	struct paxos_ring_mark first;
+	u64 last;
+	u64 prefix;
+	bool open;
+	int error;
+};
+
+/**
  * struct paxos_ring_reader - reads a ring
  * @disk: the disk
  * @bytes: contents of the blocks that were read last
  * @place: position of the first of these blocks, as in &struct paxos_ring_mark
  * @n: number of these blocks
+ * @failed: position after the last long read that has failed, 0 = none
+ * @unreadable: number of short reads in the ring that have failed
+ * @boot: boot counter in the last batch that was read
+ * @gaps: the batches that were skipped
  * @supers: number of valid superblocks
  * @version: after a failure: version of the journal's format if that is not known here, or else 0
  * @why: after a failure: a constant text for the operator
@@ -84,6 +106,10 @@ struct paxos_ring_reader {
 	const u8 *bytes;
 	u64 place;
 	u32 n;
+	u64 failed;
+	u32 unreadable;
+	u32 boot;
+	struct paxos_ring_gaps gaps;
 	u32 supers;
 	u32 version;
 	const char *why;
@@ -93,6 +119,18 @@ struct paxos_ring_reader {
 static inline u64 paxos_ring_block(const struct paxos_ring *ring, u64 place)
 {
 	return PAXOS_JOURNAL_SUPERS + place % ring->blocks;
+}
+
+/* Count the blocks from @place to the point where the ring wraps around. */
+static inline u64 paxos_ring_left(const struct paxos_ring *ring, u64 place)
+{
+	return ring->blocks - place % ring->blocks;
+}
+
+/* Is the medium at fault? Other errors, such as a lack of memory, say nothing about a block. */
+static inline bool paxos_ring_is_bad_block(int err)
+{
+	return err == -EIO || err == -ENODATA || err == -EILSEQ;
 }
 
 /* Get the length of the journal in bytes. */
@@ -127,7 +165,14 @@ void paxos_ring_make(struct paxos_ring *ring, const u8 id[16], u64 blocks);
 u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block);
 u32 paxos_ring_append(struct paxos_ring *ring, u8 *batch, u32 node, u32 length);
 int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader);
+void paxos_ring_rewind(struct paxos_ring *ring, struct paxos_ring_reader *reader);
 int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, const u8 **batch);
 int paxos_ring_check(struct paxos_ring *ring, struct paxos_ring_reader *reader, u8 *node);
+int paxos_ring_refuse(struct paxos_ring_reader *reader);
+int paxos_ring_check_open(struct paxos_ring_reader *reader, const struct paxos_journal_node *last);
+int paxos_ring_check_decided(const struct paxos_ring *ring, struct paxos_ring_reader *reader,
+			     const struct paxos_journal_node *last, struct paxos_wire_vid *ids);
+bool paxos_ring_verify_super(const struct paxos_ring *ring, u64 block, const u8 *bytes);
+bool paxos_ring_verify(struct paxos_ring *ring, const u8 *bytes, u32 n);
 
 #endif

@@ -76,6 +76,19 @@ start() {
 	done
 }
 
+# flip_value JOURNAL TEXT: damage each copy of the value TEXT, which a start cannot do without.
+# Prints the byte at which the block of the first copy begins.
+flip_value() {
+	local at all
+
+	all=$(dd if="$1" bs=1M count=8 iflag=direct status=none | grep -abo "$2" | cut -d: -f1)
+	[ -n "$all" ] || fail "$1 does not have the value $2" || return
+	for at in $all; do
+		flip "$1" at $((8 * at)) >/dev/null || return
+	done
+	echo $((${all%%$'\n'*} / 4096 * 4096))
+}
+
 # capture NODE: start writing the node's promises and votes to $work/answers.NODE
 capture() {
 	: >"$work/answers.$1"

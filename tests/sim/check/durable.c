@@ -97,6 +97,44 @@ uint64_t durable_vote(const struct sim *sim, const struct sim_node *node, uint64
 	return saved->slot[instance].ballot;
 }
 
+static bool has_value(const struct paxos_slot *slot, const struct paxos_vid *id)
+{
+	const struct paxos_value *value = !slot ? NULL : slot->chosen ? : slot->vval;
+
+	return value && paxos_vid_equal(&value->id, id);
+}
+
+static bool has_ballots(const struct paxos_slot *slot, const struct saved_slot *w)
+{
+	const uint64_t vote = w->ballot == UINT64_MAX ? 0 : w->ballot;
+
+	return slot ? slot->promised >= w->promised && slot->vbal == vote : !w->promised && !vote;
+}
+
+/*
+ * P32a: a start may skip damaged batches. The node must still have the last value that it has
+ * written for each instance, and above its decided prefix also the last ballots.
+ */
+void durable_restored(struct sim *sim, const struct sim_node *node)
+{
+	const struct saved *saved = sim->history->saved[node->id - 1];
+	const struct paxos_log *log = &node->core.log;
+	const uint64_t last = min_t(uint64_t, log->prefix + log->window, SIM_INSTANCES);
+	uint64_t s;
+
+	for (s = log->trim + 1; saved && s <= last; s++) {
+		const struct paxos_slot *slot = paxos_log_find(log, s);
+		const struct saved_slot *w = &saved->slot[s];
+
+		if (w->ballot && !has_value(slot, &w->id))
+			return sim_fail(sim, "durable: node %u starts without its value of instance %llu",
+					node->id, (unsigned long long)s);
+		if (s > log->prefix && !has_ballots(slot, w))
+			return sim_fail(sim, "durable: node %u starts without its ballots of instance %llu",
+					node->id, (unsigned long long)s);
+	}
+}
+
 static void check_vote(struct sim *sim, const struct sim_node *node, const struct saved *saved,
 		       const struct paxos_entry *e, uint64_t ballot)
 {

@@ -471,9 +471,45 @@ static void journal_print(struct print *p, const struct journal *j,
 	print_hex64(p, "hash", ", hash", be64toh(node->hash));
 }
 
+/* Would a start skip the gaps that paxos_ring_check() has found? */
+static bool journal_can_skip(struct journal *j, const struct paxos_journal_node *last)
+{
+	const uint64_t count = be64toh(last->prefix) - be64toh(last->trim);
+	struct paxos_wire_vid *ids;
+	int error;
+
+	/* The ring has no room for the slots of more instances. */
+	if (count > paxos_ring_bytes(&j->ring) / sizeof(struct paxos_journal_slot))
+		return !paxos_ring_refuse(&j->reader);
+	ids = calloc(count + 1, sizeof(*ids));
+	j->reader.why = "there is no memory to check the decided values";
+	error = ids ? paxos_ring_check_decided(&j->ring, &j->reader, last, ids) : -ENOMEM;
+	free(ids);
+	return !error;
+}
+
+static void journal_tell_damage(const struct journal *j)
+{
+	const struct paxos_ring_mark *at = j->reader.gaps.lost ? &j->reader.gaps.first : &j->ring.head;
+
+	fail("batch %" PRIu64 " at byte %" PRIu64 ": %s", at->number,
+	     paxos_ring_block(&j->ring, at->place) * BLOCK, j->reader.why);
+}
+
+static void journal_tell_harmless(struct ctl *ctl, const struct journal *j, bool unreadable)
+{
+	if (j->reader.gaps.lost)
+		note(ctl, "%" PRIu64 " batches are damaged, but the node needs none of them; the next start repairs the journal",
+		     j->reader.gaps.lost);
+	if (unreadable)
+		note(ctl, "the disk cannot read some blocks that the node does not need: check or replace the disk");
+	if (j->reader.supers < PAXOS_JOURNAL_SUPERS)
+		note(ctl, "one of the two superblocks is damaged; the next start repairs it");
+}
+
 /*
- * Reads the whole journal. If @show is set, also prints the state that the journal holds before its
- * first damaged batch.
+ * Reads the whole journal. If @show is set, also prints the state in the last batch that could be
+ * read.
  */
 static int journal_inspect(struct ctl *ctl, int argc, char **argv, bool show)
 {
@@ -483,7 +519,7 @@ static int journal_inspect(struct ctl *ctl, int argc, char **argv, bool show)
 	} last = { .node.boot = 0 };
 	struct print *p = &ctl->print;
 	struct journal j;
-	bool intact, old;
+	bool usable, unreadable, old;
 	int rc;
 
 	rc = args_path(argc, argv, NULL, 0);
@@ -491,25 +527,28 @@ static int journal_inspect(struct ctl *ctl, int argc, char **argv, bool show)
 		rc = journal_begin(&j, *argv, O_RDONLY);
 	if (rc)
 		return rc;
-	intact = paxos_ring_check(&j.ring, &j.reader, last.bytes) >= 0;
+	usable = paxos_ring_check(&j.ring, &j.reader, last.bytes) >= 0;
+	unreadable = j.reader.unreadable;
+	if (usable && j.reader.gaps.lost)
+		usable = journal_can_skip(&j, &last.node);
 	old = last.node.flags & PAXOS_JOURNAL_OLD;
 	close(j.fd);
 	print_list_begin(p);
 	print_begin(p);
 	print_string(p, "path", NULL, j.path);
-	print_string(p, "state", NULL, !intact ? "damaged" : old ? "old" : "intact");
+	print_string(p, "state", NULL, !usable ? "damaged" : old ? "old" :
+		     j.reader.gaps.lost || unreadable ? "repairable" : "intact");
 	if (show)
 		journal_print(p, &j, last.node.boot ? &last.node : NULL);
 	print_end(p);
 	print_list_end(p);
-	if (!intact)
-		fail("batch %" PRIu64 " at byte %" PRIu64 ": %s", j.ring.head.number,
-		     paxos_ring_block(&j.ring, j.ring.head.place) * BLOCK, j.reader.why);
+	if (!usable)
+		journal_tell_damage(&j);
 	else if (old)
 		fail("a member has seen writes that this journal lacks: replace it by a new one");
-	else if (j.reader.supers < PAXOS_JOURNAL_SUPERS)
-		note(ctl, "one of the two superblocks is damaged; the next start repairs it");
-	return intact && !old ? EXIT_DONE : EXIT_REFUSED;
+	else
+		journal_tell_harmless(ctl, &j, unreadable);
+	return usable && !old ? EXIT_DONE : EXIT_REFUSED;
 }
 
 static int journal_show(struct ctl *ctl, int argc, char **argv)
@@ -531,8 +570,8 @@ static const struct command commands[] = {
 	  "       With the default log-size, that is 68M." },
 	{ "check", journal_check,
 	  "check PATH\n"
-	  "       Stop the group first. The exit status is 0 if no batch is damaged and the journal is\n"
-	  "       not marked as an old copy." },
+	  "       Stop the group first. The exit status is 0 if the node can start with the journal, and\n"
+	  "       the journal is not marked as an old copy." },
 };
 
 int do_journal(struct ctl *ctl, int argc, char **argv)

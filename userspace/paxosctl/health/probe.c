@@ -68,6 +68,9 @@ static struct disk_result touch(int fd, const struct stat *file)
 
 	fcntl(fd, F_SETFL, O_DIRECT | O_NOATIME);
 	length = read(fd, block, sizeof(block));
+	/* One bad superblock is no dead disk. The node does without it, and its scrub reports it. */
+	if (length < 0)
+		length = pread(fd, block, sizeof(block), sizeof(block));
 	if (length < 0 || fdatasync(fd))
 		return judge_io_error(errno);
 	if (length != sizeof(block))
