@@ -113,6 +113,7 @@ void defragment_step(void)
 			files_want_pack();
 	}
 	server.awaits_purge = false;
+	server.waits_for_file = !LIST_EMPTY(&waiters);
 	for (w = LIST_FIRST(&waiters); w; w = later) {
 		later = LIST_NEXT(w, link);
 		if (!(w->instance ? step_compact(w) : step_defragment(w)))

@@ -44,21 +44,21 @@ static const struct {
 		"compare the servers with \"etcdctl endpoint hashkv --cluster\"; if one differs from a majority that agrees, stop that server, move its store.mdb and its node's file \"snapshot\" away, and start it; then run \"etcdctl alarm disarm\""
 	},
 	[DAMAGED] = { PAXOSNL_HEALTH_FAULT, "has a damaged store.mdb in ",
-		"do not restart the server: it repairs the file when another server's copy has passed a scrub; if this lasts, start the other servers, or see \"A damaged store\" in paxos-kv(8)"
+		"do not restart the server: it repairs the file when another server's copy has passed a scrub; if this lasts, start the other servers, or see admin/etcd.rst#a-damaged-store"
 	},
 	[REBUILDING] = { PAXOSNL_HEALTH_FAULT,
 		"does not serve until an intact copy has replaced the damaged store.mdb in ",
-		"wait; if this lasts, start the other servers, or see \"A damaged store\" in paxos-kv(8)"
+		"wait; if this lasts, start the other servers, or see admin/etcd.rst#a-damaged-store"
 	},
 	[VERIFYING] = { PAXOSNL_HEALTH_FAULT, "has replaced a damaged store, and verifies the new one",
 		"wait until its scrub has ended"
 	},
 	[OUTVOTED] = { PAXOSNL_HEALTH_FAULT,
 		"does not serve, because a majority of the voters has another store than that in ",
-		"if the majority is right, stop this server, move its store.mdb away, and start it; the journal stays; otherwise see \"Stores that differ\" in paxos-kv(8)"
+		"if the majority is right, stop this server, move its store.mdb away, and start it; the journal stays; otherwise see admin/etcd.rst#stores-that-differ"
 	},
 	[DIFFERENT] = { PAXOSNL_HEALTH_FAULT, "has another store than ",
-		"follow the remedy on the host whose server is outvoted; if none is, see \"Stores that differ\" in paxos-kv(8)"
+		"follow the remedy on the host whose server is outvoted; if none is, see admin/etcd.rst#stores-that-differ"
 	},
 	[REPAIRED] = { PAXOSNL_HEALTH_WARNING, "has repaired its store, and keeps the damaged file ",
 		"check that disk, which is probably failing; then delete that file"

@@ -6,7 +6,8 @@
 #include "server.h"
 #include "store/audit.h"
 
-#define NAME_SHOWN	200	/* bytes of a damaged key */
+#define GROWTH_MIN	(32 * MIB)
+#define NAME_SHOWN	200		/* bytes of a damaged key */
 
 static struct audit audit;
 static struct paxosnl_scrub plan;
@@ -23,6 +24,7 @@ static const char *kept;	/* see marks_find_damaged() */
 static struct {
 	uint64_t request;
 	uint64_t total;
+	size_t size;		/* of the file at its start */
 	bool has_store;
 	bool has_passed;
 	bool is_unreported;	/* it has ended, and "group scrub" waits for its comparison */
@@ -173,6 +175,7 @@ static void begin_scrub(void)
 	last.has_store = server.is_current || files_position().instance;
 	f = last.has_store && !lacks_room() ? store_freeze(s) : NULL;
 	last.request = requested;
+	last.size = disk_size(s->disk);
 	last.total = 2 * (uint64_t)store_used(s) + 1;
 	last.is_unreported = false;
 	failures = disk_damage(s->disk).count;
@@ -182,11 +185,22 @@ static void begin_scrub(void)
 		end_scrub((struct scrub_result){ SCRUB_CANCELLED });
 }
 
+static void collect_scrub(bool waits)
+{
+	struct scrub_result result;
+
+	if (scrubber_collect(waits, &result))
+		end_scrub(result);
+}
+
 void scrub_apply(uint64_t instance, struct bytes value)
 {
-	const struct audit_view v = look();
-	const enum audit_action action = audit_apply(&audit, &v, instance, value);
+	enum audit_action action;
+	struct audit_view v;
 
+	collect_scrub(false);
+	v = look();
+	action = audit_apply(&audit, &v, instance, value);
 	wants_rebuild |= action == AUDIT_REBUILD;
 	if (action == AUDIT_SCRUB)
 		begin_scrub();
@@ -219,15 +233,12 @@ static void step_audit(const struct audit_view *v)
 	server.has_work = true;
 }
 
-/* The loop pays nothing for this: its counters show whether the last tick has had work. */
+/* A slow scrub lets the file grow, and delays the calls that wait until dead records are gone. */
 static void pace_scrubber(void)
 {
-	static uint64_t seen;
-	const uint64_t work = server.counts.received + calls_sent() +
-			      (uint64_t)server.store->state.revision;
+	const bool has_grown = disk_size(server.store->disk) > last.size + last.size / 8 + GROWTH_MIN;
 
-	scrubber_yield(work != seen);
-	seen = work;
+	scrubber_hurry(has_grown || server.waits_for_file);
 	if (lacks_room())
 		scrubber_cancel();
 }
@@ -264,12 +275,11 @@ static void exchange_plan(const struct audit_view *v)
 void scrub_tick(void)
 {
 	struct audit_view v = look();
-	struct scrub_result result;
 
 	exchange_plan(&v);
-	pace_scrubber();
-	if (scrubber_collect(false, &result))
-		end_scrub(result);
+	if (audit.is_scrubbing)
+		pace_scrubber();
+	collect_scrub(false);
 	v = look();
 	follow_damage(&v);
 	follow_verdict(&v);
@@ -281,11 +291,8 @@ void scrub_tick(void)
 
 void scrub_stop(void)
 {
-	struct scrub_result result;
-
 	scrubber_cancel();
-	if (scrubber_collect(true, &result))
-		end_scrub(result);
+	collect_scrub(true);
 }
 
 void scrub_detach(void)

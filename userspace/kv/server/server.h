@@ -62,6 +62,7 @@ struct server {
 	bool has_work;			/* a command may be due */
 	bool is_refused;		/* the log has refused a command, and applied none since */
 	bool awaits_purge;		/* a call waits until the file has lost its dead records */
+	bool waits_for_file;		/* any Compact or Defragment does */
 	struct {
 		uint64_t instance;	/* the last one that was seen */
 		unsigned int ticks;	/* since a command began to wait for a later one */
@@ -122,8 +123,8 @@ bool scrub_is_overdue(void);
 
 /* scrubber.c */
 void scrubber_start(struct frozen *f);
-/* Makes the thread rest for most of the time. */
-void scrubber_yield(bool yields);
+/* Lets the thread take a quarter of a CPU, however busy the loop is. */
+void scrubber_hurry(bool hurries);
 void scrubber_cancel(void);
 uint64_t scrubber_progress(void);
 /* Returns true once, when the thread has ended. */
