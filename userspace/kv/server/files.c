@@ -586,7 +586,7 @@ static const char *build_loaded(struct reading *r)
 	r->store = store_open(d);
 	if (!r->store && errno == EIO)
 		return "the new file is damaged";
-	if (r->store && r->store->lacks_lease) {
+	if (r->store && r->store->orphan.revision) {
 		store_close(r->store);
 		r->store = NULL;
 	}

@@ -336,8 +336,8 @@ static void run_failed(enum paxosnl_status status, int error)
 {
 	if (error == EMEDIUMTYPE)
 		note_failure(status, error);
-	/* A save has met damage, which the next tick reports. */
-	if (error == ECANCELED && files_are_quarantined())
+	/* A save has met damage, which the next tick reports. A failed load stalls the handle. */
+	if (error == ECANCELED && files_are_quarantined() && !paxosnl_log_stalled(server.log))
 		return;
 	group_complain(paxosnl_log_error(server.log));
 	if (error == ESTALE) {

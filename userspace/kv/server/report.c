@@ -11,7 +11,7 @@
 enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, STALL, CORRUPT, FULL, SHORT_OF_ROOM,
 	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, OUT_OF_DATE, NEAR_EXPIRY,
-	DAMAGED, REBUILDING, VERIFYING, OUTVOTED, DIFFERENT, REPAIRED, UNCOMPARED,
+	DAMAGED, REBUILDING, VERIFYING, OUTVOTED, DIFFERENT, ORPHAN, REPAIRED, UNCOMPARED,
 };
 
 static const struct {
@@ -55,10 +55,14 @@ static const struct {
 	},
 	[OUTVOTED] = { PAXOSNL_HEALTH_FAULT,
 		"does not serve, because a majority of the voters has another store than that in ",
-		"if the majority is right, stop this server, move its store.mdb away, and start it; the journal stays; otherwise see admin/etcd.rst#stores-that-differ"
+		"if the majority is right, stop this server, move its store.mdb away, start it, and run \"paxosctl group scrub\"; the journal stays; otherwise see admin/etcd.rst#stores-that-differ"
 	},
 	[DIFFERENT] = { PAXOSNL_HEALTH_FAULT, "has another store than ",
 		"follow the remedy on the host whose server is outvoted; if none is, see admin/etcd.rst#stores-that-differ"
+	},
+	[ORPHAN] = { PAXOSNL_HEALTH_FAULT,
+		"lacks the lease of a key, so no host can be rebuilt from it",
+		"write or delete the key that the server's log names, and restart the server"
 	},
 	[REPAIRED] = { PAXOSNL_HEALTH_WARNING, "has repaired its store, and keeps the damaged file ",
 		"check that disk, which is probably failing; then delete that file"
@@ -128,6 +132,8 @@ static enum state state_of(const char *trouble)
 		return STALL;
 	if (server.counts.differing)
 		return DIFFERENT;
+	if (server.store && server.store->orphan.revision)
+		return ORPHAN;
 	if (scrub_verifies_repair())
 		return VERIFYING;
 	if (has_alarm(KV__ALARM__TYPE__CORRUPT))

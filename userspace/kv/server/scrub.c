@@ -43,6 +43,11 @@ static bool is_damaged(void)
 	return disk_is_damaged(server.store->disk);
 }
 
+static bool is_rewriting(void)
+{
+	return is_damaged() && files_are_packing();
+}
+
 /* E14: a value that waits for a quorum might be the first after a recovery, and has no clock. */
 static struct audit_view look(void)
 {
@@ -52,7 +57,8 @@ static struct audit_view look(void)
 		.servers = servers_below(server.store, FORMAT_RETIRED) & server.info.members,
 		.size = (uint64_t)store_used(server.store), .is_live = server.is_current,
 		.may_submit = server.is_current && !is_submitting && reads_silence() < SECOND,
-		.is_damaged = is_damaged(), .can_rebuild = is_damaged() && !load_coming_shortage(),
+		.is_damaged = is_damaged(), .can_give = !server.store->orphan.revision,
+		.can_rebuild = is_damaged() && !is_rewriting() && !load_coming_shortage(),
 	};
 }
 
@@ -74,8 +80,8 @@ const char *scrub_name_differing(void)
 	return told.differing ? text : NULL;
 }
 
-/* If no copy is intact, the operator can still write that key anew. */
-static void name_damaged_key(struct place at)
+/* If no copy is intact, the operator may still be able to write that key anew. */
+static void name_key(const char *fault, struct place at)
 {
 	const struct key *k = key_changed_at(server.store, at);
 	struct buffer name = { NULL };
@@ -83,8 +89,8 @@ static void name_damaged_key(struct place at)
 	if (!k)
 		return;
 	json_add_string(&name, (struct bytes){ k->name, MIN(k->length, NAME_SHOWN) });
-	say("the damaged record is that of the key %.*s at revision %" PRId64, (int)name.length,
-	    name.data, at.revision);
+	say("%s the key %.*s at revision %" PRId64, fault, (int)name.length, name.data,
+	    at.revision);
 	buffer_free(&name);
 }
 
@@ -97,7 +103,7 @@ static void follow_damage(const struct audit_view *v)
 	else if (!damage.why && told.is_damaged)
 		say("%s: the store has passed a scrub again", server.options.group);
 	if (damage.at.revision && place_compare(damage.at, told.damaged_at))
-		name_damaged_key(damage.at);
+		name_key("the damaged record is that of", damage.at);
 	told.is_damaged = damage.why;
 	told.damaged_at = damage.at;
 }
@@ -173,7 +179,7 @@ static void begin_scrub(void)
 	struct frozen *f;
 
 	last.has_store = server.is_current || files_position().instance;
-	f = last.has_store && !lacks_room() ? store_freeze(s) : NULL;
+	f = last.has_store && !lacks_room() && !is_rewriting() ? store_freeze(s) : NULL;
 	last.request = requested;
 	last.size = disk_size(s->disk);
 	last.total = 2 * (uint64_t)store_used(s) + 1;
@@ -309,6 +315,8 @@ void scrub_begin(void)
 	if (server.is_outvoted)
 		say("%s: the store is outvoted, and serves when a majority of the voters agrees with it",
 		    server.options.group);
+	if (server.store->orphan.revision)
+		name_key("the store lacks the lease of", server.store->orphan);
 	audit_begin(&audit, &v, server.is_outvoted);
 	if (files_are_repairing())
 		audit_note_rebuild(&audit);

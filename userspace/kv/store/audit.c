@@ -3,8 +3,8 @@
 #include "audit.h"
 
 #define METHOD		1		/* of the digest; others are not compared */
-#define PATIENCE	(5 * SECOND)	/* for an own value, and beyond the own scrub for a TELL */
-#define SLOWER		4		/* so many times longer may another server's scrub take */
+#define PATIENCE	(5 * SECOND)	/* for a value to pass the log */
+#define SLOWER		5		/* so many times longer may another server's scrub take */
 #define STAGGER		(SECOND / 4)	/* between two members, so that mostly one asks */
 #define PAUSE_MIN	(2 * SECOND)
 #define PAUSE_MAX	(3600 * SECOND)
@@ -214,8 +214,11 @@ static void take_tell(struct audit *a, const struct audit_view *v, const struct 
 	r->told |= node;
 	if (r == a->joined)
 		a->owed &= ~node;
-	if (m->flags & IS_SOURCE)
+	a->slowest = MAX(v->now - r->began_at, a->slowest - a->slowest / 8);
+	if (m->flags & IS_SOURCE) {
 		r->sources |= node;
+		r->checked_at = v->now;
+	}
 	if (!(m->flags & HAS_DIGEST) || m->method != METHOD)
 		return;
 	r->with_digest |= node;
@@ -238,7 +241,7 @@ static bool other_rebuilds(const struct audit *a, const struct audit_view *v, un
 static enum audit_action take_claim(struct audit *a, const struct audit_view *v,
 				    const struct message *m)
 {
-	const bool is_own = m->node == v->node && a->claimed_at && m->instance == a->considered;
+	const bool is_own = m->node == v->node && a->claimed_at && m->instance == a->claimed;
 
 	if (is_own)
 		a->claimed_at = 0;
@@ -281,12 +284,14 @@ enum audit_action audit_end_scrub(struct audit *a, const struct audit_view *v,
 	if (has_digest)
 		a->scrub_time = v->now - a->scrub_began_at;
 	if (r) {
+		r->checked_at = v->now;
+		r->allows_claim = v->is_damaged && v->can_rebuild && result.outcome != SCRUB_CACHED;
 		r->has_own = has_digest;
 		r->own = result.digest;
 		judge(a, v, r, UINT64_MAX);
 		m.instance = r->instance;
 		m.flags = has_digest ? HAS_DIGEST : 0;
-		if (result.outcome == SCRUB_INTACT && !v->is_damaged && !a->is_outvoted)
+		if (has_digest && !v->is_damaged && v->can_give && !a->is_outvoted)
 			m.flags |= IS_SOURCE;
 		encode(a->tell, m);
 	}
@@ -294,40 +299,50 @@ enum audit_action audit_end_scrub(struct audit *a, const struct audit_view *v,
 		want_again(a, v);
 	else
 		a->pause /= 2;
-	if (result.outcome != SCRUB_CACHED)
-		return AUDIT_NOTHING;
-	a->considered = m.instance;
-	return AUDIT_REWRITE;
+	return result.outcome == SCRUB_CACHED ? AUDIT_REWRITE : AUDIT_NOTHING;
+}
+
+static uint64_t time_for_results(const struct audit *a)
+{
+	return PATIENCE + MAX(SLOWER * a->scrub_time, 2 * a->slowest);
 }
 
 static bool is_complete(const struct audit *a, const struct audit_view *v, const struct round *r)
 {
 	return !(v->servers & ~(r->told | r->busy | bit_of(v->node))) ||
-	       v->now >= r->began_at + PATIENCE + (SLOWER + 1) * a->scrub_time;
+	       v->now >= r->began_at + time_for_results(a);
 }
 
-/* The helper may take any source, so a rebuild must not decide between two that differ. */
-static bool has_source(const struct round *r, const struct audit_view *v)
+/*
+ * The helper may take any source. So without a majority, all sources must agree, also with this
+ * store as it last was. Otherwise the rebuild would decide a disagreement.
+ */
+static bool has_source(const struct audit *a, const struct audit_view *v, const struct round *r)
 {
 	const uint64_t sources = r->sources & v->members & ~bit_of(v->node);
 	const uint64_t compared = sources & r->with_digest;
+	const uint64_t unfit = r->told & ~r->sources;
 
-	if (!compared)
-		return sources;
-	return has_majority(r, v, compared) ||
+	if (has_majority(r, v, compared))
+		return true;
+	if (!sources || audit_differing(a, v) & ~unfit)
+		return false;
+	return !compared ||
 	       nodes_with(r, compared, r->digests[__builtin_ctzll(compared)]) == compared;
 }
 
-/* E20: only a round that this server has failed itself shows that a copy has just passed. */
-static bool may_claim(const struct audit *a, const struct audit_view *v)
+/* E20: returns a round that this server has failed, and in which another copy has just passed. */
+static struct round *find_claim(struct audit *a, const struct audit_view *v)
 {
-	const struct round *r = a->joined;
+	struct round *r;
 
-	if (!v->is_damaged || !v->can_rebuild || a->is_outvoted || !r)
-		return false;
-	if (r->instance == a->considered || !is_complete(a, v, r))
-		return false;
-	return has_source(r, v) && !other_rebuilds(a, v, v->node);
+	if (!v->is_damaged || !v->can_rebuild || a->is_outvoted || other_rebuilds(a, v, v->node))
+		return NULL;
+	for (r = a->rounds; r < a->rounds + AUDIT_ROUNDS; r++)
+		if (r->allows_claim && v->now < r->checked_at + time_for_results(a) + PATIENCE &&
+		    is_complete(a, v, r) && has_source(a, v, r))
+			return r;
+	return NULL;
 }
 
 /* Returns true if a routine round is due, @wait after the last one. */
@@ -368,6 +383,8 @@ static enum audit_action ask(struct audit *a, const struct audit_view *v, uint8_
 
 enum audit_action audit_step(struct audit *a, const struct audit_view *v, uint8_t value[AUDIT_SIZE])
 {
+	struct round *r;
+
 	if (v->may_submit && !a->asked_at)
 		a->heard_at = v->now;
 	if (a->owes_notice) {
@@ -383,11 +400,13 @@ enum audit_action audit_step(struct audit *a, const struct audit_view *v, uint8_
 		a->tell[0] = 0;
 		return AUDIT_SUBMIT;
 	}
-	if (!v->may_submit || a->is_scrubbing || a->asked_at || !may_claim(a, v))
+	r = v->may_submit && !a->is_scrubbing && !a->asked_at ? find_claim(a, v) : NULL;
+	if (!r)
 		return ask(a, v, value);
-	a->considered = a->joined->instance;
+	r->allows_claim = false;
+	a->claimed = r->instance;
 	a->claimed_at = v->now;
-	return submit(value, (struct message){ v->node, CLAIM, .instance = a->considered });
+	return submit(value, (struct message){ v->node, CLAIM, .instance = a->claimed });
 }
 
 uint64_t audit_differing(const struct audit *a, const struct audit_view *v)

@@ -12,7 +12,7 @@
 #include "store.h"
 
 #define AUDIT_SIZE	(VALUE_HEAD + 19)	/* of a value */
-#define AUDIT_ROUNDS	8			/* that are kept for late results */
+#define AUDIT_ROUNDS	32			/* that are kept for late results */
 
 /* Times are in the unit of clock_now(). In a set of nodes, bit N - 1 is node N. */
 struct audit_view {
@@ -25,17 +25,20 @@ struct audit_view {
 	bool is_live;		/* the server has caught up, so an entry is not an old one */
 	bool may_submit;	/* it is live, has a leader, and its last value has ended */
 	bool is_damaged;
-	bool can_rebuild;	/* a second store would have room */
+	bool can_rebuild;	/* a second store would have room, and no other repair runs */
+	bool can_give;		/* other servers would load its snapshot */
 };
 
 struct round {
 	uint64_t instance;	/* 0 = the round is not in use */
 	uint64_t began_at;
+	uint64_t checked_at;	/* the last end of a scrub that matters for a claim */
 	uint64_t told;
 	uint64_t busy;		/* with an earlier round, so they take no part */
 	uint64_t with_digest;	/* of this release's method */
 	uint64_t sources;	/* their copies have passed the scrub, and are not outvoted */
 	uint64_t digests[NODES_MAX];
+	bool allows_claim;	/* this server was damaged in it, and has not claimed yet */
 	bool has_own;		/* this server's store has the digest @own */
 	uint64_t own;
 };
@@ -47,6 +50,7 @@ struct audit {
 	struct round *joined;	/* of the last scrub, NULL = none */
 	bool is_scrubbing;
 	uint64_t scrub_began_at, scrub_time;
+	uint64_t slowest;	/* time from an ASK to its TELL, which decays */
 	uint64_t active_at;	/* the last ASK, TELL or scrub */
 	uint64_t heard_at;	/* the log was last known to take this server's values */
 	uint64_t begun_at;	/* with this store */
@@ -57,7 +61,7 @@ struct audit {
 	uint64_t pause;		/* until the next round of a damaged or outvoted server */
 	uint64_t owed;		/* their ASKs came during a scrub */
 	uint8_t tell[AUDIT_SIZE];	/* to be submitted, if its first byte is not 0 */
-	uint64_t considered;	/* the last round after which a repair was tried */
+	uint64_t claimed;	/* the round of the last own CLAIM */
 	uint64_t claimed_at;	/* an own CLAIM is under way */
 	bool owes_notice;	/* of a rebuild that needs no claim */
 	uint64_t rebuilds_until[NODES_MAX];

@@ -59,6 +59,17 @@ static void note_sealed(struct store *s)
 	s->sealed = MAX(s->state.revision, s->state.imported);
 }
 
+/* Only a damaged file can lose the lease of a present value, and release 0.7 has saved such files. */
+static void detach_orphans(struct store *s)
+{
+	struct key *k;
+
+	while ((k = LIST_FIRST(&s->lost.keys))) {
+		s->orphan = version_place(&k->versions[k->count - 1]);
+		lease_attach(s, k, NULL);
+	}
+}
+
 struct store *store_open(struct disk *disk)
 {
 	struct store *s = allocate(sizeof(*s));
@@ -77,9 +88,7 @@ struct store *store_open(struct disk *disk)
 	leases_init(s);
 	accounts_init(s);
 	if (disk_walk(disk, label_of(LABEL_ALARM, 0, 0), restore, s)) {
-		s->lacks_lease = !LIST_EMPTY(&s->lost.keys);
-		while (!LIST_EMPTY(&s->lost.keys))
-			lease_attach(s, LIST_FIRST(&s->lost.keys), NULL);
+		detach_orphans(s);
 		note_sealed(s);
 		return s;
 	}

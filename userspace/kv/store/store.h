@@ -159,7 +159,7 @@ struct store {
 	struct tree keys;
 	struct tree leases;
 	struct lease lost;		/* stands for the missing leases during store_open() */
-	bool lacks_lease;		/* of a present value; only a damaged file can lose one */
+	struct place orphan;		/* a value that then lacked its lease, revision 0 = none */
 	int64_t bytes;			/* cost of all changes that are not dead */
 	int64_t live_bytes;		/* cost of the present values */
 	size_t live_keys;

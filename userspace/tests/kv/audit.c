@@ -45,7 +45,7 @@ static struct audit_view view_of(const struct host *h)
 		world.now, h->interval, (unsigned int)(h - world.hosts), world.members, world.voters,
 		.servers = world.members, .is_live = is_live,
 		.may_submit = is_live && !world.lacks_quorum && !h->value[0],
-		.is_damaged = h->knows_damage, .can_rebuild = !h->lacks_room,
+		.is_damaged = h->knows_damage, .can_rebuild = !h->lacks_room, .can_give = true,
 	};
 }
 
@@ -285,6 +285,61 @@ static void e20_no_store_is_given_up_without_a_copy_that_has_just_passed(void)
 	check(h[1].rebuilds == 1 && !h[2].rebuilds);
 }
 
+static void e20_damage_that_a_read_finds_needs_a_new_round(void)
+{
+	struct host *h = begin(3, HOUR);
+	struct audit_view v;
+
+	pass(4 * SECOND);
+	h[2].is_up = false;
+	h[3].is_up = false;
+	h[1].finds = SCRUB_DAMAGED;
+	h[1].knows_damage = true;
+	v = view_of(&h[1]);
+	audit_note_damage(&h[1].audit, &v);
+	pass(MINUTE);
+	check(h[1].scrubs > 1 && !h[1].rebuilds);
+	start(&h[2], false);
+	pass(15 * SECOND);
+	check(h[1].rebuilds == 1);
+}
+
+static void e20_a_check_does_not_count_for_long(void)
+{
+	struct host *h = begin(2, HOUR);
+
+	h[1].finds = SCRUB_DAMAGED;
+	while (!h[1].audit.joined || !h[1].audit.joined->sources)
+		pass(TICK);
+	world.lacks_quorum = true;
+	h[2].is_up = false;
+	pass(10 * MINUTE);
+	world.lacks_quorum = false;
+	pass(MINUTE);
+	check(!h[1].rebuilds);
+}
+
+static void e20_a_much_slower_server_is_a_source_too(void)
+{
+	struct host *h = begin(2, SECOND);
+
+	h[1].finds = SCRUB_DAMAGED;
+	h[2].scrub_time = 2 * MINUTE;
+	pass(5 * MINUTE);
+	check(h[1].rebuilds == 1);
+}
+
+static void e20_a_rebuild_does_not_end_a_disagreement(void)
+{
+	struct host *h = begin(2, MINUTE);
+
+	h[2].digest++;
+	pass(10 * SECOND);
+	h[1].finds = SCRUB_DAMAGED;
+	pass(HOUR);
+	check(!h[1].rebuilds && differing(&h[1]) == 2);
+}
+
 static void e20_a_rebuild_does_not_decide_between_stores_that_differ(void)
 {
 	struct host *h = begin(3, MINUTE);
@@ -482,6 +537,10 @@ int main(void)
 	run(e20_damaged_servers_rebuild_one_at_a_time);
 	run(e20_the_claim_of_a_dead_server_ends);
 	run(e20_no_store_is_given_up_without_a_copy_that_has_just_passed);
+	run(e20_damage_that_a_read_finds_needs_a_new_round);
+	run(e20_a_check_does_not_count_for_long);
+	run(e20_a_much_slower_server_is_a_source_too);
+	run(e20_a_rebuild_does_not_end_a_disagreement);
 	run(e20_a_rebuild_does_not_decide_between_stores_that_differ);
 	run(e20_an_outvoted_store_is_no_source_and_is_not_given_up);
 	run(e20_a_file_that_the_cache_has_is_only_rewritten);

@@ -356,10 +356,10 @@ static void e19_a_snapshot_shows_that_it_lacks_a_lease(void)
 
 	check(!apply(r, "{revoke:{ID:2}}") && !apply(r, PUT("k001", "no lease")));
 	replica_reload(r);
-	check(!r->store->lacks_lease);
+	check(!r->store->orphan.revision);
 	disk_delete(r->store->disk, label_of(LABEL_LEASE, 1, 0));
 	replica_reload(r);
-	check(r->store->lacks_lease && !key_find(r->store, text_bytes("k004"))->lease);
+	check(r->store->orphan.revision && !key_find(r->store, text_bytes("k004"))->lease);
 }
 
 static void e20_a_scrub_reads_below_the_page_cache(void)
