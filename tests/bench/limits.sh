@@ -153,15 +153,15 @@ limits=(
 	'clients-far			.scenes.put_beside_1m.median <= 20000'
 	'clients-far			.scenes.put_1m.median <= 70000'
 
-	# Short calls pass lists, watches and snapshots.
-	'mixed				.scenes.put_tls.median <= 3250'
-	'mixed				.scenes.event.median <= 4500'
-	'mixed				.scenes.range_snapshot.median <= 600'
-	'mixed				.scenes.range_list.median <= 450'
-	'mixed				.scenes.range_cold.median <= 720'
-	'mixed				.scenes.range_capped.median <= 700'
-	'mixed				.scenes.list_warm.median <= 160000'
-	'mixed				.scenes.list_cold.median <= 235000'
+	# Short calls pass lists, watches, snapshots and scrubs.
+	'mixed(-scrub)?			.scenes.put_tls.median <= 3250'
+	'mixed(-scrub)?			.scenes.event.median <= 4500'
+	'mixed(-scrub)?			.scenes.range_snapshot.median <= 600'
+	'mixed(-scrub)?			.scenes.range_list.median <= 450'
+	'mixed(-scrub)?			.scenes.range_cold.median <= 720'
+	'mixed(-scrub)?			.scenes.range_capped.median <= 700'
+	'mixed(-scrub)?			.scenes.list_warm.median <= 160000'
+	'mixed(-scrub)?			.scenes.list_cold.median <= 235000'
 
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
@@ -207,11 +207,11 @@ check_limits() {
 			continue
 		fi
 		while read -r name got; do
-			if [[ ($figure == cost || $row == mixed) && $row != */* && -n ${unusual:-} ]]; then
+			if [[ ($figure == cost || $row == mixed*) && $row != */* && -n ${unusual:-} ]]; then
 				skip "$name: $figure" 'not the default COUNT, MTU and KERNEL'
 				continue
 			fi
-			[[ $got != null || $row != @(clients-*|mixed) || -z ${SCENES:-} ]] || continue
+			[[ $got != null || $row != @(clients-*|mixed*) || -z ${SCENES:-} ]] || continue
 			[[ $got == [0-9]* ]] && awk "BEGIN { exit !($got $relation $bound) }"
 			status=$?
 			[ $status = 0 ] || missed=1

@@ -4,6 +4,9 @@
 # mixed, mixed-etcd: short calls beside lists, watches and a snapshot. The store has 5,000 keys of 1
 # to 4 KiB, or $COUNT. The disks have a write cache, and all clients are at a follower. The scenes
 # list_* give the time of a whole list. $SCENES selects scenes.
+#
+# mixed-scrub: the same, but each scene begins with a scrub on all hosts. A scene's "scrubbing" is
+# true if that scrub still runs at the clients' server when the scene ends.
 
 # shellcheck disable=SC2034,SC2154	# the parts of the guest share their variables
 
@@ -29,6 +32,29 @@ add_scenes() {
 # The server gets a cgroup of its own, with its priority, so that its page cache can be limited.
 mixed_evict() {
 	echo "$server" >/tmp/cgroup/0/cgroup.procs && mix evict "$server" "$file"
+}
+
+mixed_scrubber() {
+	grep -slx kv-scrub /proc/"$server"/task/*/comm
+}
+
+# In mixed-scrub, waits for a new scrub, and sets $scrubber to its thread.
+mixed_await_scrub() {
+	local earlier end=$((SECONDS + 60))
+
+	[ -n "$scrubs" ] || return 0
+	earlier=$(mixed_scrubber)
+	until scrubber=$(mixed_scrubber) && [ "$scrubber" != "$earlier" ]; do
+		[ $SECONDS -lt $end ] && sleep 0.01 || return
+	done
+}
+
+mixed_note_scrub() {
+	local scrubbing=false
+
+	[ -n "$scrubs" ] || return 0
+	[ ! -e "$scrubber" ] || scrubbing=true
+	echo "{ \"$1\": { \"scrubbing\": $scrubbing } }" >>/tmp/scenes
 }
 
 # ranges_beside MS LOAD: the README's client sends 100 Puts and 100 Ranges a second. Appends the
@@ -89,7 +115,7 @@ mixed_range_cold() {
 	local round
 
 	for ((round = 0; round < cold_rounds; round++)); do
-		mixed_evict && ranges_beside 100 list || return
+		mixed_await_scrub && mixed_evict && ranges_beside 100 list || return
 	done
 	add_ranges range_cold
 }
@@ -122,7 +148,7 @@ mixed_begin() {
 }
 
 mixed_scenes_run() {
-	local node server file name
+	local node server file name scrubber i
 
 	node=$(($(clients_leader) % 3 + 1))
 	server=${pids[node - 4]}
@@ -131,22 +157,27 @@ mixed_scenes_run() {
 	echo +memory >/tmp/cgroup/cgroup.subtree_control &&
 		echo "${unit_priority##* }" >/tmp/cgroup/0/cpu.weight.nice &&
 		(mix_at fill) && sleep 3 || return
+	for i in ${scrubs:+1 2 3}; do
+		joined_host "$i" paxosctl -n "n$i" group set g1 scrub 1000 >&2 || return
+	done
 	for name in "${mixed_scenes[@]}"; do
 		[[ $name =~ ^(${SCENES:-.*})$ ]] || continue
 		echo "scene $name" >&2
-		"mixed_$name" && cp /tmp/scenes "$OUT/scenes" || return
+		mixed_await_scrub && "mixed_$name" && mixed_note_scrub "$name" &&
+			cp /tmp/scenes "$OUT/scenes" || return
 	done
 }
 
-# mixed_row NAME paxos|etcd
+# mixed_row NAME paxos|etcd [scrubs]
 mixed_row() {
-	local system=$2 etcd_http_port=2579 keys floor_us rc=0
+	local system=$2 scrubs=${3:-} etcd_http_port=2579 keys floor_us rc=0
 
 	keys=$(count 5000 1)
 	: >/tmp/scenes
 	cached mixed_begin && mixed_scenes_run &&
 		jq -sc --arg system "$1" --argjson keys "$keys" --argjson floor_us "$floor_us" \
-			'{ $system, $keys, $floor_us, scenes: add }' /tmp/scenes || rc=1
+			'{ $system, $keys, $floor_us, scenes: reduce .[] as $s ({}; . * $s) }' \
+			/tmp/scenes || rc=1
 	[ "$system" = etcd ] || joined_stop
 	latency_end
 	return $rc
@@ -154,6 +185,10 @@ mixed_row() {
 
 mixed_run() {
 	mixed_row mixed paxos
+}
+
+mixed-scrub_run() {
+	mixed_row mixed-scrub paxos scrubs
 }
 
 mixed-etcd_run() {
