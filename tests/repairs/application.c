@@ -45,10 +45,12 @@ static void work_end(struct host *h)
 	struct save_request *request = &h->files.request;
 	struct application *a = &h->app;
 
-	if (a->work == WORK_LOAD) {
+	if (a->work == WORK_LOAD && a->digest & BAD) {
+		reject_snapshot(h, a->instance, a->digest);
+	} else if (a->work == WORK_LOAD) {
 		a->store = a->instance;
 	} else if (!a->saves_fail && !h->read_only && !lacks_room(h, w.state)) {
-		put_snapshot(h, a->instance);
+		put_snapshot(h, a->instance, new_digest(a->saves_bad));
 	} else if (request->exists) {
 		request->failures++;
 		request->room = lacks_room(h, w.state) ? free_bytes(h) : 0;
@@ -93,6 +95,9 @@ static bool save_is_due(const struct host *h)
 
 	if (h->app.work || h->app.store <= f->snapshot)
 		return false;
+	/* Without new entries, the library looks for a request only once a second. */
+	if (f->request.exists && f->digest & BAD && w.idle)
+		return !(w.now % ROUND);
 	if (f->request.exists)
 		return !f->request.failures || !(w.now % ROUND);
 	if (w.kind == APP_DURABLE)
@@ -120,6 +125,7 @@ static void get_state(struct host *h)
 		application_stop(h);
 	} else {
 		work_begin(h, WORK_LOAD, h->files.snapshot);
+		h->app.digest = h->files.digest;
 	}
 }
 
@@ -127,7 +133,8 @@ void application_tick(struct host *h)
 {
 	struct application *a = &h->app;
 
-	if (!a->started || a->hung_at)
+	/* An application with a bad state goes on, but the node sees only its signs of life. */
+	if (!a->started || a->hung_at || h->files.quarantine.state)
 		return;
 	if (a->work)
 		work_tick(h);
@@ -139,6 +146,8 @@ void application_tick(struct host *h)
 	if (w.kind == APP_DURABLE && position_is_due(h) && can_write(h))
 		h->files.durable = a->store;
 	a->store = MIN(h->prefix, a->store + speed_of(h) / 4 / ENTRY);
+	if (a->store >= h->files.quarantine.rejected.instance)
+		h->files.quarantine.rejected = (struct rejections){ .count = 0 };
 	if (save_is_due(h) && make_room(h))
 		work_begin(h, WORK_SAVE, a->store);
 }

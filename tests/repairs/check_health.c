@@ -73,7 +73,8 @@ static void check_state(const struct host *h, const struct report *r)
 	const bool stateless = own_state(h) < MAX(h->trim, f->sessions) && h->trim;
 	const bool lacks = stateless && !shows(r, SYMPTOM_PASSED) &&
 			   (!h->unreadable || h->unreadable == UNREADABLE_MARK);
-	const bool certain = lacks && !h->needs_snapshot && !h->unreadable;
+	const bool may_rest = f->quarantine.state && are_enough(possible_copies(0));
+	const bool certain = lacks && !h->needs_snapshot && !h->unreadable && !may_rest;
 	const bool has_state = own_state(h) > MAX(h->trim, f->sessions) && !h->unreadable;
 	const uint64_t named = r->verdict.symptom[SYMPTOM_STATE_MISSING].number;
 	const bool unguarded = w.policy == PAXOS_TRIM_KEEP || w.policy == PAXOS_TRIM_MANUAL;
@@ -117,11 +118,14 @@ static void check_application(const struct host *h, const struct report *r)
 	const bool reader = f->reader_failed > h->trim, later = h->unreadable == UNREADABLE_FORMAT;
 	const bool fault = a->reports == PAXOSNL_HEALTH_FAULT;
 	const bool alarm = a->reports == PAXOSNL_HEALTH_ALARM;
+	const bool rejects = f->quarantine.rejected.count, is_bad = f->quarantine.state;
 
 	expect(is_fault(r, SYMPTOM_HUNG), hangs_for_long(h),
 	       a->hung_at && w.now - a->hung_at > MINUTE / 6, "a hung application");
 	expect(shows(r, SYMPTOM_STOPPED), stopped, stopped, "a stopped application");
 	expect(is_fault(r, SYMPTOM_FAILED), f->failed, f->failed, "a failed application");
+	expect(is_fault(r, SYMPTOM_REJECTED), rejects, rejects, "a rejected snapshot");
+	expect(shows(r, SYMPTOM_QUARANTINED), is_bad, is_bad, "a bad state");
 	expect(shows(r, SYMPTOM_READER_FAILED), reader, reader, "a failed reader");
 	expect(is_fault(r, SYMPTOM_LATER_FORMAT), later, later, "a later format");
 	expect(r->reported, a->reports, a->reports, "a report");
@@ -139,10 +143,11 @@ static void check_saves(const struct host *h, const struct report *r)
 	const bool lasts = fails ? works || is_asked(h, MINUTE) :
 				   repeated && !works && is_asked(h, MINUTE);
 	const bool fetched = f->copied == f->snapshot;
-	const bool much = h->trim && f->snapshot && !f->durable && 2 * w.state > w.log_size;
+	const bool much = h->trim && f->snapshot && !has_position(h) && 2 * w.state > w.log_size;
+	const bool may_save = !is_passed(h) && !f->quarantine.state;
 
-	expect(is_fault(r, SYMPTOM_SAVE_OVERDUE), unmet && !is_passed(h) && h->free >= ROOMY,
-	       lasts && !is_passed(h) && !is_fault(r, SYMPTOM_SAVE_ROOM), "an overdue save");
+	expect(is_fault(r, SYMPTOM_SAVE_OVERDUE), unmet && may_save && h->free >= ROOMY,
+	       lasts && may_save && !is_fault(r, SYMPTOM_SAVE_ROOM), "an overdue save");
 	expect(shows(r, SYMPTOM_SAVES_MUCH), much && !fetched && !h->unreadable,
 	       much && !(fetched && w.policy == PAXOS_TRIM_AFTER_SNAPSHOT), "costly saves");
 }
@@ -158,7 +163,7 @@ static void check_log_size(const struct host *h, const struct report *r)
 	expect(shows(r, SYMPTOM_LOG_WAS_SHORT), was_short, was_short, "an overtaken rebuild");
 	expect(is_fault(r, SYMPTOM_LOG_WAS_SHORT), pauses, pauses, "a paused rebuild");
 	if (shows(r, SYMPTOM_LOG_SHORT))
-		require(h->files.durable && size > w.log_size && 2 * written > w.log_size &&
+		require(has_position(h) && size > w.log_size && 2 * written > w.log_size &&
 			size < 8 * written, "8: health does not invent a short log");
 }
 

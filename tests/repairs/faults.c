@@ -5,6 +5,7 @@
 void lose_store(struct host *h)
 {
 	h->app.store = 0;
+	h->files.quarantine.state = 0;
 	application_start(h);
 }
 

@@ -127,7 +127,7 @@ static void trim(struct host *h, bool crowded)
 		return;
 	plan = follow_rule(h, &v, &wish);
 	check_lone_wait(h, &plan);
-	rebuild_note_plan(&h->machine, &v, &plan, h->files.durable, w.now);
+	rebuild_note_plan(&h->machine, &v, &plan, has_position(h), w.now);
 }
 
 /* Like start_find(). @own is UINT64_MAX if the node has no file to go on by. */
@@ -146,7 +146,17 @@ static void install(struct host *h, uint64_t own, uint64_t prefix)
 	h->needs_snapshot = false;
 }
 
-/* Like offer_snapshot(). */
+/* Like carry_state() for a request. It matters only for a bad state, which gets a new digest. */
+static void carry_bad_state(struct host *h, uint64_t least)
+{
+	const struct files *f = &h->files;
+	const bool can_carry = f->snapshot >= MAX(f->durable, w.last_value) && least <= h->prefix;
+
+	if (f->digest & BAD && can_carry && f->snapshot < least && f->request.exists)
+		put_snapshot(h, h->prefix, new_digest(true));
+}
+
+/* Like offer_snapshot() of release 0.7, which also carries during a save. */
 static void ask(struct host *h)
 {
 	const struct rebuild_attempt *a = &h->machine.attempt;
@@ -163,10 +173,13 @@ static void ask(struct host *h)
 	}
 	if (source->unreadable)
 		return;
+	carry_bad_state(source, a->least);
 	if (source->files.snapshot >= MAX(a->least, 1)) {
 		h->child.has_state = true;
 		h->child.offer = source->files.snapshot;
 		*e = (struct rebuild_event){ e->kind, .instance = h->child.offer, w.state, true };
+		h->child.digest = source->files.digest;
+		e->digest = h->child.digest;
 	} else if (a->least <= source->prefix && !a->state && !trim_has_application(&v)) {
 		h->child.offer = source->prefix;
 		*e = (struct rebuild_event){ e->kind, .instance = h->child.offer, ENTRY };
@@ -235,7 +248,7 @@ void transfer_tick(struct host *h)
 		return;
 	f->partial = 0;
 	f->copied = c->offer;
-	put_snapshot(h, c->offer);
+	put_snapshot(h, c->offer, c->digest);
 	transfer_end(h, 0);
 }
 
@@ -266,7 +279,10 @@ static struct rebuild_event act(struct host *h, unsigned int actions, const stru
 		install(h, UINT64_MAX, 0);
 	if (actions & DO_RESIGN && is_quorum(&w.voters, voting()))
 		w.leader = nodes_first(w.voters.nodes & voting() & ~bit_of(h));
+	if (actions & DO_RECEIVE)
+		check_fetch(h, h->child.digest);
 	h->child.receives |= actions & DO_RECEIVE;
+	w.appends |= actions & DO_APPEND;
 	if (actions & DO_ASK)
 		ask(h);
 	if (actions & DO_SAVE)

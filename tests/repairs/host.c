@@ -56,17 +56,23 @@ void ask_save(struct host *h)
 
 void note_need(struct host *h)
 {
-	if (h->files.durable)
+	if (has_position(h))
 		h->files.needed_at = w.now;
 }
 
-void put_snapshot(struct host *h, uint64_t instance)
+uint64_t new_digest(bool is_bad)
+{
+	return 2 * ++w.digests + (is_bad ? BAD : 0);
+}
+
+void put_snapshot(struct host *h, uint64_t instance, uint64_t digest)
 {
 	struct files *f = &h->files;
 
 	if (instance < MAX(f->snapshot, f->sessions))
 		return;
 	f->snapshot = instance;
+	f->digest = digest;
 	f->sessions = 0;
 	f->damaged = false;
 	f->request = (struct save_request){ .exists = false };
@@ -83,7 +89,7 @@ uint64_t lowest_moving(const struct host *h, uint64_t from)
 	uint64_t lowest = from_on(h->machine.keep, from);
 
 	for_each_host(to)
-		if (to->child.source == h && h->files.durable && from_on(to->child.offer, from))
+		if (to->child.source == h && has_position(h) && from_on(to->child.offer, from))
 			lowest = MIN(lowest ? : UINT64_MAX, to->child.offer);
 	return lowest;
 }
@@ -116,7 +122,7 @@ static void read_application(const struct host *h, struct application_facts *f)
 	f->saving = a->work == WORK_SAVE ? a->instance : 0;
 	f->progress = stamp_of(f->saving ? a->progress_at : 0);
 	f->alive = stamp_of(a->started && !a->old ? a->hung_at ? : w.now : 0);
-	if (!a->old && (a->started || h->files.durable)) {
+	if (!a->old && (a->started || has_position(h))) {
 		f->size = w.state;
 		f->device = 1;
 	}
@@ -155,7 +161,8 @@ struct node_facts host_facts(const struct host *h)
 		.node = h->node, .policy = w.policy, .keep = w.keep, .trim = h->trim,
 		.prefix = h->prefix, .log_used = log_used(h), .log_size = w.log_size,
 		.needs_snapshot = h->needs_snapshot, .retired = w.retired && !h->trim,
-		.has_position = h->files.durable, .has_sessions = true, .copied = h->files.copied,
+		.has_position = has_position(h), .has_sessions = true, .copied = h->files.copied,
+		.quarantine = h->files.quarantine,
 		.disk = {
 			.read_only = h->read_only && !lacks_inodes(h),
 			.lacks_inodes = lacks_inodes(h), .has_store = h->shares_disk,

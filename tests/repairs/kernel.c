@@ -195,7 +195,7 @@ static void catch_up(struct host *h)
 
 void kernel_tick(void)
 {
-	uint64_t offered = w.idle ? 0 : w.rate, voters;
+	uint64_t offered = w.idle ? w.appends : w.rate, voters;
 
 	if (w.pending.nodes)
 		offered = MIN(MAX(offered, FILL_RATE), w.pending_end - w.decided);
@@ -208,6 +208,9 @@ void kernel_tick(void)
 		decide(voters, offered);
 	else
 		recover_entries(voters);
+	w.appends = false;
+	if (!w.idle)
+		w.last_value = w.decided;
 	for_each_host(h) {
 		h->needs_snapshot = false;
 		if (has_journal(h) && h->prefix < w.decided)

@@ -77,6 +77,9 @@ static void follow_symptom(struct host *h, enum symptom_kind kind, uint64_t numb
 		h->free += w.state;
 		start(h);
 		break;
+	case SYMPTOM_QUARANTINED:
+		lose_store(h);
+		break;
 	case SYMPTOM_HUNG:
 		application_start(h);
 		break;

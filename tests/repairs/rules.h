@@ -13,6 +13,8 @@
  *    stop, and the rest decides values. No change without "force" stops a working group.
  * 7. No trim, removal or leave without "force" leaves fewer copies than P22 demands.
  * 8. Health names each lasting fault of a host, and none that the host does not have.
+ * 9. No host fetches a snapshot that its application has declared bad. If a member has a sound
+ *    state, a host that rejects snapshots gets that state. Otherwise its attempts back off.
  *
  * The limits of time in the rules 2 to 5 hold under "trim auto" with durable positions.
  */
@@ -51,6 +53,10 @@ void check_removal(const struct host *h);
 void check_deletion(const struct host *h, bool allowed);
 void check_leave(const struct host *h);
 void check_refusal(void);
+
+/* quarantine.c */
+
+void check_fetch(const struct host *h, uint64_t digest);
 
 /* check_margin.c */
 

@@ -20,7 +20,7 @@ bool is_main_scene(void)
 	return w.policy == PAXOS_TRIM_AUTO && w.kind == APP_DURABLE;
 }
 
-static bool comes_back(const struct host *h, uint64_t within)
+bool comes_back(const struct host *h, uint64_t within)
 {
 	const uint64_t end = w.now + within;
 
@@ -82,7 +82,7 @@ static void play_lost_host(struct host *lost)
 		"4: a healthy group rebuilds any host");
 }
 
-static void play_repair(void)
+void play_repair(void)
 {
 	bool old = false;
 
@@ -105,7 +105,8 @@ static void play_repair(void)
 	for_each_host(h)
 		require(h->votes && (h->app.old || comes_back(h, REPAIR_TAKES)),
 			"3: health brings each host back");
-	if (!old && nodes_count(w.voters.nodes) > quorum_of(&w.voters))
+	w.recovered = !old && nodes_count(w.voters.nodes) > quorum_of(&w.voters);
+	if (w.recovered)
 		play_lost_host(any_host());
 }
 
@@ -264,4 +265,6 @@ void play_scene(void)
 	while (w.source_since < w.now)
 		run_for(TICK);
 	play_repair();
+	if (w.recovered && !draw(4))
+		play_quarantine();
 }

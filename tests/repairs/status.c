@@ -103,6 +103,7 @@ static struct health_facts read_facts(const struct host *h)
 	struct health_facts f = {
 		.now = w.now, .node = host_facts(h), .rebuild = h->machine.status,
 		.rebuilt = h->reported, .later_format = h->unreadable == UNREADABLE_FORMAT,
+		.keeps_rejected = files->quarantine.rejected.count,
 		.failed = { files->failed, files->failed },
 		.reader_failed = { files->reader_failed, files->reader_failed },
 		.written = w.idle ? 0 : w.rate * MINUTE / TICK,

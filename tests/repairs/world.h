@@ -12,13 +12,14 @@
 #include "maintenance/health.h"
 #include "maintenance/margin.h"
 
-#define RULES	8
+#define RULES	9
 #define HOSTS	5
 #define TICK	100
 #define MINUTE	60000
 #define ENTRY	1024
 #define MIB	(1024 * 1024ull)
 #define ROOMY	(MIB * MIB)
+#define BAD	1	/* in the digest of a snapshot: its state is damaged, or has diverged */
 
 #define ARRAY_SIZE(a)	(sizeof(a) / sizeof(*(a)))
 
@@ -45,12 +46,15 @@ struct application {
 	enum work hangs_in;	/* it hangs when it next does this */
 	uint64_t hung_at;	/* 0 = it does not hang */
 	bool saves_fail;
+	bool saves_bad;		/* its store is damaged, and it does not notice */
+	uint64_t digest;	/* of the snapshot that it loads */
 	uint64_t reports;	/* enum paxosnl_health */
 };
 
 /* The node's directory. An instance of 0 means that the file is missing. */
 struct files {
 	uint64_t snapshot;	/* with a state */
+	uint64_t digest;	/* of that snapshot */
 	uint64_t sessions;	/* the snapshot, if it has no state */
 	uint64_t durable;
 	uint64_t copied;
@@ -60,6 +64,7 @@ struct files {
 	uint64_t partial;	/* bytes */
 	uint64_t partial_of;	/* the instance of these */
 	struct save_request request;
+	struct quarantine quarantine;
 	uint64_t needed_at;
 	uint64_t worked_at;
 	bool mark;
@@ -70,6 +75,7 @@ struct files {
 struct child {
 	struct host *source;	/* NULL = there is no connection */
 	uint64_t offer;		/* the source keeps the entries after this instance, 0 = none */
+	uint64_t digest;
 	bool has_state;
 	bool receives;
 	bool stops;
@@ -120,6 +126,7 @@ struct host {
 	uint64_t failed_at;	/* when its disk last refused a transfer */
 	uint64_t failing_since;
 	uint64_t alone_since;	/* since when its filling log has waited for a second host */
+	uint64_t bad_digest;	/* of the last snapshot that its application has declared bad */
 	uint64_t restarted_at;	/* when the operator last restarted an old application */
 };
 
@@ -144,13 +151,17 @@ extern struct world {
 	uint64_t state;		/* its bytes */
 	uint64_t rate;		/* entries that the clients offer in a tick */
 	bool idle;		/* they offer none */
+	bool appends;		/* a helper offers an entry that no application sees */
+	uint64_t last_value;	/* the last instance that the clients may have got */
 	uint64_t usual_rate;
 	uint64_t decided;
 	uint64_t decided_at;
 	uint64_t faults_ended;
+	bool recovered;		/* health has vouched for the group, which can lose any host */
 	uint64_t copies_since;	/* since when writes have waited in spite of enough copies */
 	uint64_t source_since;	/* likewise, in spite of one */
 	uint64_t saves;
+	uint64_t digests;	/* how many snapshots have been written */
 	uint64_t overtaken;
 	struct host host[HOSTS];
 } w;
@@ -166,6 +177,12 @@ static inline uint64_t bit_of(const struct host *h)
 static inline uint64_t log_used(const struct host *h)
 {
 	return (h->prefix - h->trim) * ENTRY;
+}
+
+/* Does the host have an application with a store, as far as its directory shows? */
+static inline bool has_position(const struct host *h)
+{
+	return h->files.durable || h->files.quarantine.state;
 }
 
 /* world.c */
@@ -185,7 +202,14 @@ const char *run_seed(uint64_t seed);
 extern const uint64_t rare_seeds[];
 
 bool is_main_scene(void);
+bool comes_back(const struct host *h, uint64_t within);
+void play_repair(void);
 void play_scene(void);
+
+/* quarantine.c */
+
+void reject_snapshot(struct host *h, uint64_t instance, uint64_t digest);
+void play_quarantine(void);
 
 /* faults.c */
 
@@ -228,7 +252,8 @@ bool reaches(const struct host *from, const struct host *to);
 bool answers(const struct host *from, const struct host *to);
 void ask_save(struct host *h);
 void note_need(struct host *h);
-void put_snapshot(struct host *h, uint64_t instance);
+uint64_t new_digest(bool is_bad);
+void put_snapshot(struct host *h, uint64_t instance, uint64_t digest);
 uint64_t lowest_moving(const struct host *h, uint64_t from);
 struct node_facts host_facts(const struct host *h);
 struct holdings host_answer(struct host *h);

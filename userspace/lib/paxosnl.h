@@ -581,7 +581,8 @@ enum paxosnl_quarantine {
  * the service is away, the node learns of it in a later paxosnl_log_run(). The service of release
  * 0.7 only withdraws the position.
  *
- * Return: PAXOSNL_OK or an error. If the node's files cannot be changed, the handle tries again.
+ * Return: PAXOSNL_OK or PAXOSNL_FAILED. If the node's files cannot be changed, paxosnl_log_run()
+ * may return that error, and the handle tries again.
  */
 enum paxosnl_status paxosnl_log_quarantine(struct paxosnl_log *log, enum paxosnl_quarantine what);
 

@@ -549,6 +549,7 @@ static void outcome_in_a_forgotten_session_is_not_known(void)
  * @other_key: the source has another key
  * @flip: damage the byte at this position in the source's data, counted from 1; 0 = none
  * @blocks: the receiver gives up after this number of blocks, 0 = never
+ * @diverges: after the first block, the source learns that its state has diverged
  * @least: the receiver takes a snapshot only if its instance is @least or higher
  * @received: set to the total size in bytes of the blocks that the receiver got
  * @nonce: set to the first bytes of the source's nonce
@@ -557,6 +558,7 @@ struct line {
 	bool other_key;
 	size_t flip;
 	unsigned int blocks;
+	bool diverges;
 	uint64_t least;
 	uint64_t received;
 	uint64_t nonce;
@@ -574,9 +576,24 @@ ssize_t __wrap_recv(int fd, uint8_t *bytes, size_t length, int flags)
 	return n;
 }
 
+static void diverge(uint32_t node)
+{
+	const uint32_t own = group.node;
+	struct store st;
+
+	group.node = node;
+	store_init(&st, nl, "g");
+	check(!store_quarantine_state(&st, PAXOSNL_STATE_DIVERGED, &(struct label){ "", "" }));
+	group.node = own;
+}
+
 static bool give_up(uint64_t took, void *data)
 {
-	return !--((struct line *)data)->blocks;
+	struct line *line = data;
+
+	if (line->diverges)
+		diverge(1);
+	return !--line->blocks;
 }
 
 /* Node 2 gets the snapshot of node 1. The trim policy of node 1 is "manual". */
@@ -601,7 +618,7 @@ static int transfer(struct line *line)
 	}
 	close(store_lock(&st, "helper", LOCK_EX));
 	rc = transfer_ask(&t, &st, line->least, &s) ? : transfer_receive(&t, &st, &s) ? :
-	     store_commit(&st, "partial", &s);
+	     transfer_keep(&t, &st, &s);
 	line->received = t.received;
 	memcpy(&line->nonce, t.key.nonces[1], sizeof(line->nonce));
 	snapshot_close(&s);
@@ -678,6 +695,27 @@ static void source_sets_aside_only_a_snapshot_that_is_damaged_there(void)
 	check(transfer(&(struct line){ .blocks = 0 }) == -EBADMSG && !saved());
 	group.node = 1;
 	check(!saved() && !close(open_file("damaged")));
+}
+
+static void transfer_ends_when_the_source_has_diverged(void)
+{
+	struct line line = { .diverges = true };
+
+	begin();
+	value(7, 1);
+	trim(save);
+	check(transfer(&line) == -ECONNRESET && !saved());
+	check(line.received <= 2 * SNAPSHOT_BLOCK);
+}
+
+static void receiver_does_not_keep_its_diverged_snapshot_again(void)
+{
+	begin();
+	value(7, 1);
+	trim(save);
+	check(!transfer(&(struct line){ .blocks = 0 }) && saved());
+	diverge(2);
+	check(transfer(&(struct line){ .blocks = 0 }) == -EILSEQ && !saved());
 }
 
 static void transfer_needs_the_key_and_finds_each_change(void)
@@ -1240,6 +1278,8 @@ int main(void)
 	run(blocks_are_not_trusted_after_a_failed_flush);
 	run(long_transfer_flushes_seldom_and_heeds_a_failure);
 	run(source_sets_aside_only_a_snapshot_that_is_damaged_there);
+	run(transfer_ends_when_the_source_has_diverged);
+	run(receiver_does_not_keep_its_diverged_snapshot_again);
 	run(transfer_needs_the_key_and_finds_each_change);
 	run(encrypted_transfer_finds_each_change);
 	run(source_that_encrypts_sends_nothing_in_the_clear);

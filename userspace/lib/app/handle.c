@@ -1198,7 +1198,10 @@ enum paxosnl_status paxosnl_log_quarantine(struct paxosnl_log *log, enum paxosnl
 	if (log->busy)
 		return PAXOSNL_OK;
 	rc = flushed_tell_quarantine(log->reader);
-	return rc ? log_request_failed(log, rc) : PAXOSNL_OK;
+	/* As with a position, a full disk must not keep the application from starting. */
+	if (rc)
+		failure_of(&log->unreported, log->nl, rc);
+	return PAXOSNL_OK;
 }
 
 bool paxosnl_log_durable_due(const struct paxosnl_log *log)

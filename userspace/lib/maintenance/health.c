@@ -96,7 +96,8 @@ static void judge_copies(const struct health_facts *f, const struct rebuild_view
 		return;
 	verdict->copies = nodes_count(trim_holders(m, 0) & m->present.nodes);
 	verdict->enough = trim_enough(&m->present);
-	if (may_stay_passed(f, v))
+	/* An application with a bad state runs already, and has a finding of its own. */
+	if (may_stay_passed(f, v) && !f->node.quarantine.state)
 		warning(verdict, SYMPTOM_PASSED, 0);
 	else if (verdict->copies < verdict->enough && nodes_count(m->present.nodes) > 2)
 		warning(verdict, SYMPTOM_FEW_COPIES, 0);
@@ -133,7 +134,11 @@ static void judge_application(const struct health_facts *f, const struct trim_vi
 	/* Any program may end by letting "apply" fail, so a reader is only a warning. */
 	if (f->reader_failed.recorded && f->reader_failed.instance > v->trim)
 		warning(verdict, SYMPTOM_READER_FAILED, 0);
-	if (trim_is_passed(v))
+	if (f->keeps_rejected)
+		fault(verdict, SYMPTOM_REJECTED, 0);
+	if (f->node.quarantine.state)
+		warning(verdict, SYMPTOM_QUARANTINED, 0);
+	if (trim_is_passed(v) || f->node.quarantine.state)
 		return;
 	if (app.overdue && !node_save_is_blocked(&f->node))
 		fault(verdict, SYMPTOM_SAVE_OVERDUE, 0);
@@ -151,7 +156,7 @@ static void judge_saving(const struct node_facts *f, struct health_verdict *verd
 	const bool is_large = f->state_bytes >= MIB && f->state_bytes > f->log_size / 2;
 	uint64_t log_size = MIB;
 
-	if (!saves_often || !is_large)
+	if (!saves_often || !is_large || f->quarantine.state)
 		return;
 	while (log_size < 4 * f->state_bytes)
 		log_size *= 2;

@@ -13,6 +13,8 @@ enum log_verdict { LOG_FINE, LOG_MANUAL, LOG_KEEPS_MUCH, LOG_AWAITS_SAVE, LOG_TR
 
 /* In the order in which health names them. A comment in brackets explains &symptom.number. */
 enum symptom_kind {
+	SYMPTOM_REJECTED,	/* the application has found a snapshot damaged */
+	SYMPTOM_QUARANTINED,	/* or its own state bad */
 	SYMPTOM_PASSED,		/* the log is trimmed past the application, and may stay so */
 	SYMPTOM_FEW_COPIES,
 	SYMPTOM_STATE_ALONE,
@@ -55,6 +57,7 @@ struct health_facts {
 	struct remedy remedy;		/* only if health_needs_remedy() */
 	uint32_t keeper;		/* it has entries that the node has skipped, 0 = none */
 	bool later_format;		/* a later release has written the snapshot */
+	bool keeps_rejected;		/* the directory has a rejected snapshot */
 	struct failure_facts failed;
 	struct failure_facts reader_failed;
 	struct rebuild_status rebuild;	/* zeroed if the helper does not tell */

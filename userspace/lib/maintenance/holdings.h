@@ -24,6 +24,7 @@
  * @passed: see trim_is_passed()
  * @identity: identity of its group
  * @incarnation: its incarnation
+ * @quarantined: its application has durable positions, but a bad state; release 0.7 does not tell
  */
 struct holdings {
 	uint64_t trim;
@@ -43,6 +44,7 @@ struct holdings {
 	bool passed;
 	uint8_t identity[16];
 	uint8_t incarnation[16];
+	bool quarantined;
 };
 
 /*

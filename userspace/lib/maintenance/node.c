@@ -55,7 +55,7 @@ struct rebuild_view node_view(const struct node_facts *f)
 		.position = f->position, .has_position = f->has_position,
 		.has_sessions = f->has_sessions, .wanted = app.wanted, .saves_here = saves_here(f),
 		.works = f->application.works, .progress_at = app.progress_at, .node = f->node,
-		.rejected = f->quarantine.rejected, .start = UINT64_MAX,
+		.quarantine = f->quarantine, .start = UINT64_MAX,
 	};
 }
 
@@ -99,7 +99,7 @@ struct holdings node_holdings(const struct node_facts *f)
 		.application = trim_has_application(&v) || trim_lacks_state(&v),
 		.fetched = node_state_is_fetched(f), .durable = f->file == FILE_POSITION,
 		.busy = app.busy, .saves = app.saves, .live = app.running,
-		.passed = trim_is_passed(&v),
+		.passed = trim_is_passed(&v), .quarantined = f->quarantine.state,
 	};
 
 	/* A helper of 0.3 would trim by a position that this node can no longer save. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
-/* Remembers rejected snapshots, so that the helper does not fetch them again. */
+/* Remembers bad snapshots, so that the helper does not fetch them again. */
 #include <sys/param.h>
 
 #include "quarantine.h"
@@ -11,12 +11,14 @@ void rejections_add(struct rejections *r, uint64_t instance, uint64_t digest)
 	r->digests[r->count++ % REJECTIONS_KEPT] = digest;
 }
 
-bool rejections_have(const struct rejections *r, uint64_t digest)
+/* A member may have a copy of a snapshot that this node has set aside. @digest 0 = no snapshot. */
+bool quarantine_refuses(const struct quarantine *q, uint64_t digest)
 {
+	const struct rejections *r = &q->rejected;
 	uint64_t i;
 
 	for (i = 0; i < MIN(r->count, REJECTIONS_KEPT); i++)
 		if (r->digests[i] == digest)
 			return true;
-	return false;
+	return digest && digest == q->diverged;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* What an application has declared bad, see paxosnl_log_quarantine(). */
+/* The states and snapshots that an application has declared bad, see paxosnl_log_quarantine(). */
 #ifndef PAXOSNL_QUARANTINE_H
 #define PAXOSNL_QUARANTINE_H
 
@@ -19,10 +19,11 @@ struct rejections {
 struct quarantine {
 	uint64_t state;		/* PAXOSNL_STATE_DAMAGED or _DIVERGED, 0 = neither */
 	uint64_t recalls;	/* rises whenever the node's snapshot turns out bad */
+	uint64_t diverged;	/* digest of the last snapshot of a diverged state, 0 = none */
 	struct rejections rejected;
 };
 
 void rejections_add(struct rejections *r, uint64_t instance, uint64_t digest);
-bool rejections_have(const struct rejections *r, uint64_t digest);
+bool quarantine_refuses(const struct quarantine *q, uint64_t digest);
 
 #endif /* PAXOSNL_QUARANTINE_H */

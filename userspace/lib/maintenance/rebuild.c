@@ -46,7 +46,7 @@
 #define SAVE_STALLS		15000	/* without progress of the source's save */
 #define SAVE_POLL_MAX		500	/* between two questions whether the save has ended */
 #define APPEND_WAIT		200	/* for the source to learn the entry of DO_APPEND */
-#define RENEW_AGAIN		5000	/* between two requests to replace a rejected snapshot */
+#define RENEW_AGAIN		5000	/* between two requests to replace a bad snapshot */
 
 /* PHASE_TRANSFER */
 #define TRANSFER_STALLS		60000	/* without a block */
@@ -418,8 +418,6 @@ static unsigned int take_refusal(struct rebuild *r, const struct rebuild_view *v
 	const bool has_useful_state = h->state && h->state >= v->start;
 	unsigned int said = 0;
 
-	if (a->renews)
-		return ask_next(r, v, now);
 	/* Each further member that is asked would save its whole state too. */
 	if (need_is_repair(r, v) && follow_save(r, h, now))
 		return await_save(r, h, now);
@@ -436,20 +434,17 @@ static unsigned int take_refusal(struct rebuild *r, const struct rebuild_view *v
  * Under writes, the entries after an earlier save have used up a part of the room that the rebuild
  * needs. A transfer that has broken off goes on, however.
  */
-static bool prefers_new_save(const struct rebuild *r, const struct rebuild_event *e,
-			     bool is_rejected, uint64_t now)
+static bool prefers_new_save(const struct rebuild *r, const struct rebuild_event *e, uint64_t now)
 {
 	const struct holdings *h = &e->has;
 	const bool can_save_later = h->extended && can_save(h) && e->instance < h->state;
 	const bool resumes = e->instance == r->fetching;
 
-	if (!can_save_later || r->attempt.repeated)
-		return false;
-	return is_rejected || (!resumes && rebuild_sees_writes(r, now));
+	return can_save_later && !resumes && !r->attempt.repeated && rebuild_sees_writes(r, now);
 }
 
 /*
- * The source offers a snapshot that the application has rejected. A request for a later one makes
+ * The source offers a snapshot that the application has found bad. A request for a later one makes
  * it save, if the log has a later entry. That request is made only once, and a later search gets
  * the result: at a second one, the source would carry the bad state to the later instance.
  */
@@ -475,19 +470,20 @@ static unsigned int take_offer(struct rebuild *r, const struct rebuild_view *v,
 {
 	struct rebuild_attempt *a = &r->attempt;
 	const bool repairs = e->has_state && need_is_repair(r, v);
-	const bool saves_on_demand = a->began_at || e->has.durable || e->has.live;
-	const bool is_rejected = rejections_have(&v->rejected, e->digest);
+	/* A source with a bad state passes on what other members have saved on demand. */
+	const bool has_store = e->has.durable || e->has.live || e->has.quarantined;
+	const bool saves_on_demand = a->began_at || has_store;
 
 	r->need.bytes = e->bytes;
 	if (v->lacks_room)
 		return wait_for_room(r, v, now);
-	if (repairs && prefers_new_save(r, e, is_rejected, now)) {
+	if (repairs && prefers_new_save(r, e, now)) {
 		a->least = e->has.state;
 		a->repeated = true;
 		r->need.unsaving &= ~nodes_only(a->source);
 		return ask(r, now);
 	}
-	if (is_rejected)
+	if (quarantine_refuses(&v->quarantine, e->digest))
 		return refuse_offer(r, v, e, now);
 	if (repairs && saves_on_demand) {
 		keep_after(r, e->instance, true, now);
@@ -509,6 +505,8 @@ static unsigned int take_answer(struct rebuild *r, const struct rebuild_view *v,
 {
 	if (!need_exists(r, v) || e->error == -EINTR)
 		return finish(r, now);
+	if (e->error == -ENODATA && r->attempt.renews)
+		return ask_next(r, v, now);
 	if (e->error == -ENODATA)
 		return take_refusal(r, v, e, now);
 	if (e->error)
@@ -691,7 +689,7 @@ static unsigned int step_fetched(struct rebuild *r, const struct rebuild_view *v
 {
 	struct rebuild_fetched *f = &r->fetched;
 
-	if (rejections_have(&v->rejected, r->attempt.digest))
+	if (quarantine_refuses(&v->quarantine, r->attempt.digest))
 		return finish(r, now);
 	if (r->status.phase == PHASE_LOADING)
 		follow_load(r, v, now);
@@ -730,6 +728,16 @@ static bool awaits_entries(const struct rebuild *r, const struct rebuild_view *v
 	return r->need.gap_since && (v->needs_snapshot || !need_lacks_state(r, v));
 }
 
+/* Each rejected snapshot has cost a transfer and a load, and often a save. */
+static uint64_t wait_after(const struct rejections *rejected)
+{
+	uint64_t wait = 0, i;
+
+	for (i = 1; i < rejected->count && wait < REJECTED_WAIT_MAX; i++)
+		wait = pause_back_off(wait, REJECTED_WAIT_FIRST, REJECTED_WAIT_MAX);
+	return wait;
+}
+
 static unsigned int begin_search(struct rebuild *r, const struct rebuild_view *v, uint64_t now)
 {
 	if (!is_urgent(r, now) && awaits_entries(r, v)) {
@@ -740,7 +748,7 @@ static unsigned int begin_search(struct rebuild *r, const struct rebuild_view *v
 		r->need.search_at = now + INSTALL_AGAIN;
 		return DO_INSTALL;
 	}
-	if (now < r->replacement.search_at) {
+	if (now < r->replacement.recalled_at + wait_after(&v->quarantine.rejected)) {
 		r->need.search_at = now + SEARCH_AGAIN_MAX;
 		return 0;
 	}
@@ -792,8 +800,10 @@ static void settle(struct rebuild *r, const struct rebuild_view *v)
 		r->hurries = false;
 		r->attempt.late = false;
 	}
-	if (application_is_back)
+	if (application_is_back) {
 		r->resigned = false;
+		r->replacement.last = 0;
+	}
 	if (application_is_back && v->log.instance >= r->attempt.apply_to)
 		pause_forget(r);
 }
@@ -860,21 +870,17 @@ static void observe_attempt(struct rebuild *r, const struct rebuild_view *v)
 		a->overtaken_after = MAX(r->highest, trim) - a->instance;
 }
 
-/* Each bad snapshot costs a transfer and a load, and often a save. */
-static void observe_rejections(struct rebuild *r, const struct rebuild_view *v, uint64_t now)
+/* The view of a calm node has no quarantine. */
+static void observe_recalls(struct rebuild *r, const struct quarantine *q, uint64_t now)
 {
 	struct rebuild_replacement *p = &r->replacement;
 
-	if (!v->rejected.count)
-		*p = (struct rebuild_replacement){ .rejections = 0 };
-	if (v->rejected.count == p->rejections)
+	if (!q->recalls || q->recalls == p->recalls)
 		return;
-	p->rejections = v->rejected.count;
-	if (rejections_have(&v->rejected, r->attempt.digest))
+	p->recalls = q->recalls;
+	p->recalled_at = now;
+	if (quarantine_refuses(q, r->attempt.digest))
 		p->last = r->attempt.source;
-	if (p->rejections > 1)
-		p->wait = pause_back_off(p->wait, REJECTED_WAIT_FIRST, REJECTED_WAIT_MAX);
-	p->search_at = now + p->wait;
 }
 
 static void observe(struct rebuild *r, const struct rebuild_view *v, const struct rebuild_event *e,
@@ -882,7 +888,7 @@ static void observe(struct rebuild *r, const struct rebuild_view *v, const struc
 {
 	rebuild_note_prefix(r, MAX(v->highest, v->log.prefix), now);
 	rebuild_track(&r->works_since, v->works, now);
-	observe_rejections(r, v, now);
+	observe_recalls(r, &v->quarantine, now);
 	if (e->kind == EVENT_COUNTED)
 		r->counted_at = now;
 	if (e->kind == EVENT_COUNTED && e->enough)

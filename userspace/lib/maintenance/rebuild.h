@@ -53,7 +53,7 @@ struct rebuild_view {
 	uint64_t lacks_room;	/* bytes that the disk lacks for the rest of the offered snapshot */
 	uint64_t child_steps;	/* rises while the child gets further */
 	uint64_t received;	/* bytes that the child has got from the source */
-	struct rejections rejected;
+	struct quarantine quarantine;
 	uint32_t node;
 	uint32_t leader;	/* 0 = none */
 	uint64_t voters;	/* the other voters, up or not */
@@ -120,7 +120,7 @@ struct rebuild_attempt {
 	bool repeated;		/* the source has answered before */
 	bool awaited;		/* an application may be about to load the state */
 	bool late;		/* the log has no room for entries below the state */
-	bool renews;		/* the request only makes the source replace a rejected snapshot */
+	bool renews;		/* the request only makes the source replace a bad snapshot */
 	uint64_t digest;	/* of the snapshot that is fetched, 0 = none */
 	uint64_t log_size;	/* at the first request */
 	uint64_t asked_at;
@@ -167,12 +167,11 @@ struct rebuild_pause {
 	bool ends_with_work;	/* the application hung in a save or a load when the pause began */
 };
 
-/* Lasts while the application waits for the replacement of a snapshot that it has rejected. */
+/* The search for a snapshot in place of one that the application has declared bad. */
 struct rebuild_replacement {
-	uint64_t rejections;	/* &rejections.count at the last step */
+	uint64_t recalls;	/* the last &quarantine.recalls that was seen */
 	uint32_t last;		/* the member that comes last in a search, 0 = none */
-	uint64_t wait;		/* the wait after the last rejection */
-	uint64_t search_at;	/* when that ends */
+	uint64_t recalled_at;	/* when that number last changed */
 	uint64_t renew_at;	/* earliest time to make a further member save */
 };
 

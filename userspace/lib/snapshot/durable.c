@@ -60,7 +60,7 @@ bool store_is_below(const struct store *st, uint64_t instance)
 	return store_peek(st) < instance;
 }
 
-/* Has an application ever reported a position here? The file is not verified. */
+/* Does an application report positions here, unless its state is bad? No file is verified. */
 bool store_has_position(const struct store *st)
 {
 	char path[PATH_MAX];
@@ -209,14 +209,13 @@ static int durable_change(struct store *st, uint64_t instance, const struct labe
 		return lock;
 	rc = store_find_durable(st, &old);
 	if (!rc || rc == -ENODATA)
-		rc = durable_check_label(st, &old, label);
+		rc = durable_check_label(st, &old, label) ? : store_end_quarantine(st);
 	if (!rc && !withdraws)
 		rc = durable_write(st, &old, instance, label);
 	else if (!rc && durable_exceeds(&old, instance, label))
 		rc = durable_rename(st, "durable", "withdrawn");
 	else if (!rc && !old.durable)
 		rc = durable_reinstate(st, instance, label);
-	rc = rc ? : store_end_quarantine(st);
 	snapshot_close(&old);
 	store_unlock(lock);
 	return rc;

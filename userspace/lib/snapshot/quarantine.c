@@ -24,7 +24,7 @@ struct quarantine_file {
 };
 
 /* The record of another group counts as empty. */
-struct quarantine store_quarantine(const struct store *st)
+static struct quarantine quarantine_read(const struct store *st)
 {
 	const struct paxosnl_group *g = &st->group;
 	struct quarantine_file f;
@@ -34,6 +34,17 @@ struct quarantine store_quarantine(const struct store *st)
 	     memcmp(f.incarnation, g->incarnation, sizeof(f.incarnation))))
 		return (struct quarantine){ .state = 0 };
 	return f.q;
+}
+
+struct quarantine store_quarantine(const struct store *st)
+{
+	struct quarantine q = quarantine_read(st);
+	char path[PATH_MAX];
+
+	/* Release 0.7 does not end the record, but it has left a position if it ran meanwhile. */
+	if (q.state && !access(store_path(st, "durable", path), F_OK))
+		q.state = 0;
+	return q;
 }
 
 /* The caller has locked the store. This also flushes the caller's renames. */
@@ -82,7 +93,18 @@ static void quarantine_prepare(struct store *st)
 	snapshot_close(&s);
 }
 
-/* The caller has locked the store. */
+/* The caller has locked the store, as for the next function. */
+static int quarantine_diverged(struct store *st, struct quarantine *q)
+{
+	struct snapshot s;
+
+	if (!store_find(st, &s))
+		q->diverged = snapshot_digest(&s);
+	snapshot_close(&s);
+	q->recalls++;
+	return quarantine_rename(st, "snapshot", "diverged");
+}
+
 static int quarantine_state(struct store *st, enum paxosnl_quarantine what)
 {
 	struct quarantine q = store_quarantine(st);
@@ -90,16 +112,11 @@ static int quarantine_state(struct store *st, enum paxosnl_quarantine what)
 
 	if (rc < 0)
 		return rc;
-	/* Release 0.7 does not end the record, but it has left a position if it ran meanwhile. */
-	if (rc)
-		q.state = 0;
 	if (q.state == what || q.state == PAXOSNL_STATE_DIVERGED)
 		return 0;
 	q.state = what;
-	if (what == PAXOSNL_STATE_DIVERGED) {
-		q.recalls++;
-		rc = quarantine_rename(st, "snapshot", "diverged");
-	}
+	if (what == PAXOSNL_STATE_DIVERGED)
+		rc = quarantine_diverged(st, &q);
 	return rc < 0 ? rc : quarantine_write(st, &q);
 }
 
@@ -128,7 +145,7 @@ int store_quarantine_state(struct store *st, enum paxosnl_quarantine what,
 /* The application has a usable state again, or begins without one. The store is locked. */
 int store_end_quarantine(struct store *st)
 {
-	struct quarantine q = store_quarantine(st);
+	struct quarantine q = quarantine_read(st);
 
 	if (!q.state)
 		return 0;
@@ -136,15 +153,22 @@ int store_end_quarantine(struct store *st)
 	return quarantine_write(st, &q);
 }
 
+/* @q is from store_quarantine(). The operator may delete the file. */
+bool store_keeps_rejected(const struct store *st, const struct quarantine *q)
+{
+	char path[PATH_MAX];
+
+	return q->rejected.count && !access(store_path(st, "rejected", path), F_OK);
+}
+
 /* The first file may be the last copy of a state. Each later one has come from a member. */
 static int quarantine_reject(struct store *st, const struct snapshot *s)
 {
 	struct quarantine q = store_quarantine(st);
 	char path[PATH_MAX];
-	const bool is_first = !q.rejected.count || access(store_path(st, "rejected", path), F_OK);
 	int rc = 0;
 
-	if (is_first)
+	if (!store_keeps_rejected(st, &q))
 		rc = quarantine_rename(st, "snapshot", "rejected");
 	else if (unlink(store_path(st, "snapshot", path)))
 		rc = store_error(st, -errno, "remove", "snapshot");

@@ -222,6 +222,7 @@ struct quarantine store_quarantine(const struct store *st);
 int store_quarantine_state(struct store *st, enum paxosnl_quarantine what,
 			   const struct label *label);
 int store_end_quarantine(struct store *st);
+bool store_keeps_rejected(const struct store *st, const struct quarantine *q);
 int store_reject(struct store *st, uint64_t digest, const struct label *label);
 uint64_t store_end_rejections(struct store *st, uint64_t instance);
 int store_check_recall(struct store *st, uint64_t recalls);

@@ -86,6 +86,18 @@ static void explain_late_trim(struct health *h, struct finding *f)
 	snapshot_close(&s);
 }
 
+static void tell_quarantine(struct health *h)
+{
+	const struct quarantine *q = &h->facts.node.quarantine;
+
+	found_symptom(h, SYMPTOM_REJECTED, IS_REJECTED, 0,
+		      "the application has found the state in a snapshot damaged, and has no replacement yet; that file is %s/rejected",
+		      h->st.dir);
+	found_symptom(h, SYMPTOM_QUARANTINED, IS_QUARANTINED, 0,
+		      "the application has reported that its state %s, so its files do not count as a copy",
+		      q->state == PAXOSNL_STATE_DIVERGED ? "has diverged" : "is damaged");
+}
+
 static void tell_copies(struct health *h)
 {
 	const uint32_t voters = nodes_count(h->facts.members.present.nodes);
@@ -209,11 +221,13 @@ static void read_directory(struct store *st, struct health_facts *f)
 		facts_read_repair(st, node);
 	else if (node->trim)
 		facts_read_position(st, node);
-	facts_read(st, node, FACTS_VITALS | FACTS_REQUEST | FACTS_ROOM | FACTS_COPIED);
+	facts_read(st, node, FACTS_VITALS | FACTS_REQUEST | FACTS_ROOM | FACTS_COPIED |
+			     FACTS_QUARANTINE);
 	/* A save or a load matters only to a request, or to the room of a running application. */
 	if (node->application.request.exists || node->application.attached)
 		facts_read(st, node, FACTS_WORK);
 	f->later_format = store_is_later(st);
+	f->keeps_rejected = store_keeps_rejected(st, &node->quarantine);
 }
 
 static void ask_members(struct health *h)
@@ -244,6 +258,7 @@ void check_state(struct health *h)
 
 	h->verdict = health_judge(&h->facts);
 
+	tell_quarantine(h);
 	tell_copies(h);
 	tell_loss(h);
 	tell_saves(h);

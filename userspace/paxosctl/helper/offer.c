@@ -44,9 +44,8 @@ void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapsho
 	struct trim_view v;
 	int rc = store_view(st, &v, s);
 
-	/* A receiver that has rejected the state needs the save, and not the same state again. */
-	if (!rc && !saving && s->has_state && s->instance < least && least <= end &&
-	    store_save_is_asked(st) && carry_state(st, &end, false) > 0) {
+	if (!rc && s->has_state && s->instance < least && least <= end && store_save_is_asked(st) &&
+	    carry_state(st, &end, false) > 0) {
 		snapshot_close(s);
 		rc = store_view(st, &v, s);
 	}

@@ -77,7 +77,7 @@ const char *helper_why(const struct rebuild_status *status)
 	case ENODATA:
 		return "it has no snapshot that fits, see \"paxosctl snapshot show\" there";
 	case EILSEQ:
-		return "it has only a snapshot that the application has rejected";
+		return "it has only a snapshot that the application here has found bad";
 	case ECONNREFUSED:
 		return "its service does not run, or a firewall rejects TCP";
 	case ENOSPC:

@@ -18,6 +18,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "netlink/nl.h"
 #include "record.h"
 #include "transfer.h"
 #include "util/progress.h"
@@ -31,6 +32,9 @@
 /* Further waits of 10 s for the source to make a snapshot of a large log. */
 #define PATIENCE_START	11
 #define PATIENCE_MAX	119
+
+/* In &transfer_holdings.application. An earlier release takes it for 1. */
+#define APPLICATION_QUARANTINED	2
 
 /* See &struct holdings. */
 struct transfer_holdings {
@@ -193,6 +197,8 @@ int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 		htobe64(h->saves ? h->saves + 1 : h->busy),
 	};
 
+	if (h->application && h->quarantined)
+		w.application = htobe64(APPLICATION_QUARANTINED);
 	memcpy(w.service, h->service, strlen(h->service));
 	memcpy(copy.identity, h->identity, sizeof(copy.identity));
 	memcpy(copy.incarnation, h->incarnation, sizeof(copy.incarnation));
@@ -421,6 +427,7 @@ int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h)
 		be64toh(w.trim), be64toh(w.prefix), be64toh(w.state), w.application, w.skipped,
 		w.copy, w.durable, w.down, w.busy, w.busy ? be64toh(w.busy) - 1 : 0,
 	};
+	h->quarantined = be64toh(w.application) == APPLICATION_QUARANTINED;
 	memcpy(h->service, w.service, PAXOSNL_NAME_MAX);
 	return length == HAS_HOLDINGS ? 0 : transfer_get_copy(t, h);
 }
@@ -552,6 +559,10 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 /* Make @s the node's snapshot. The one that it replaces may have the sessions of the trim point. */
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s)
 {
+	const struct quarantine q = store_quarantine(st);
+
+	if (quarantine_refuses(&q, snapshot_digest(s)))
+		return nl_error(st->nl, -EILSEQ, "the application has found that snapshot bad");
 	reader_keep_sessions(st, st->group.trim);
 	store_note_copy(st, s->instance);
 	return store_commit(st, t->file ? : "partial", s);

@@ -146,7 +146,8 @@ int holdings_read(struct store *st, uint64_t how, struct holdings *h)
 		rc = damage;
 	rc = rc ? : store_update(st);
 	f.needs_snapshot = st->group.needs_snapshot;
-	facts_read(st, &f, FACTS_SAVE | FACTS_REQUEST | FACTS_WORK | FACTS_COPIED);
+	facts_read(st, &f, FACTS_SAVE | FACTS_REQUEST | FACTS_WORK | FACTS_COPIED |
+			   FACTS_QUARANTINE);
 	if (f.application.request.exists)
 		facts_read(st, &f, FACTS_ROOM);
 	if (f.application.works)

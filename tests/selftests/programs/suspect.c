@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * suspect DIR streams|files: an application of the group "demo" for the test "quarantine". It counts
- * the values, keeps that state in DIR/state, and shows it in DIR/count. It prints what it saves and
- * loads. It obeys these files in DIR for as long as they exist:
+ * suspect GROUP DIR streams|files|memory: an application for the tests "quarantine". It counts the
+ * values, and shows that state in DIR/count. Except with "memory", it keeps it in DIR/state, and
+ * reports positions. It prints what it saves and loads, and obeys these files in DIR:
  *
  *   damaged, diverged	report that, and no position
  *   withdrawn		also call paxosnl_log_withdraw()
@@ -26,6 +26,7 @@ static struct state {
 } state, frozen, flushed;
 
 static struct paxosnl_log *handle;
+static bool in_memory;
 
 static bool has(const char *name)
 {
@@ -42,12 +43,16 @@ static void write_file(const char *name, const void *bytes, size_t length)
 
 static int apply(const struct paxosnl_entry *entry, void *data)
 {
+	(void)entry;
+	(void)data;
 	state.count++;
 	return 0;
 }
 
 static int freeze(int fd, void *data)
 {
+	(void)fd;
+	(void)data;
 	frozen = (struct state){
 		paxosnl_log_instance(handle), .count = state.count, .poisoned = has("poisons"),
 	};
@@ -58,6 +63,7 @@ static int save(FILE *file, void *data)
 {
 	static const char padding[PADDING];
 
+	(void)data;
 	printf("saves %" PRIu64 "\n", frozen.instance);
 	if (!fwrite(padding, sizeof(padding), 1, file) || has("fails"))
 		return -1;
@@ -70,6 +76,7 @@ static int load(FILE *file, void *data)
 {
 	struct state loaded;
 
+	(void)data;
 	if (fseek(file, PADDING, SEEK_SET) || !fread(&loaded, sizeof(loaded), 1, file))
 		return -1;
 	printf("%s %" PRIu64 "\n", loaded.poisoned ? "rejects" : "loads", loaded.instance);
@@ -79,6 +86,11 @@ static int load(FILE *file, void *data)
 		return -1;
 	state.count = loaded.count;
 	return 0;
+}
+
+static int save_at_once(FILE *file, void *data)
+{
+	return freeze(-1, data) ? : save(file, data);
 }
 
 static int through_stream(int fd, const char *mode, paxosnl_state_cb cb)
@@ -91,21 +103,26 @@ static int through_stream(int fd, const char *mode, paxosnl_state_cb cb)
 
 static int save_file(int fd, void *data)
 {
+	(void)data;
 	return through_stream(fd, "w", save);
 }
 
 static int load_file(int fd, void *data)
 {
+	(void)data;
 	return through_stream(fd, "r", load);
 }
 
 static void saved(const struct paxosnl_receipt *receipt, void *data)
 {
+	(void)data;
 	printf("result %s\n", receipt->status ? receipt->why : "saved");
 }
 
 static enum paxosnl_status report(void)
 {
+	if (in_memory)
+		return PAXOSNL_OK;
 	if (has("diverged"))
 		return paxosnl_log_quarantine(handle, PAXOSNL_STATE_DIVERGED);
 	if (!has("damaged"))
@@ -123,19 +140,25 @@ static void flush(void)
 	state.lineage = paxosnl_log_lineage(handle);
 	if (state.instance == flushed.instance)
 		return;
-	write_file("state", &state, sizeof(state));
+	if (!in_memory)
+		write_file("state", &state, sizeof(state));
 	write_file("count", count, (size_t)sprintf(count, "%" PRIu64 "\n", state.count));
 	flushed = state;
 }
 
-static enum paxosnl_status serve(bool streams)
+static enum paxosnl_status serve(const char *form)
 {
+	const struct paxosnl_application application = {
+		.apply = apply, .save = save_at_once, .load = load,
+	};
 	struct paxosnl_service service = {
 		.size = sizeof(service), .name = "suspect", .apply = apply, .freeze = freeze,
 		.instance = state.instance, .hash = state.hash,
 	};
 
-	if (streams)
+	if (in_memory)
+		return paxosnl_log_follow(handle, &application, NULL);
+	if (!strcmp(form, "streams"))
 		return paxosnl_log_serve_streams(handle, &service, save, load, NULL);
 	service.save = save_file;
 	service.load = load_file;
@@ -152,24 +175,26 @@ int main(int argc, char **argv)
 {
 	FILE *file;
 
-	if (argc != 3 || chdir(argv[1]))
+	if (argc != 4 || chdir(argv[2]))
 		return 2;
 	setlinebuf(stdout);
 	file = fopen("state", "r");
 	if (file && (!fread(&state, sizeof(state), 1, file) || fclose(file)))
 		return 1;
 	flushed = state;
-	if (paxosnl_log_open(&handle, "demo") || serve(!strcmp(argv[2], "streams")) ||
-	    paxosnl_log_set_lineage(handle, state.lineage) || !misuse_is_refused())
+	in_memory = !strcmp(argv[3], "memory");
+	if (paxosnl_log_open(&handle, argv[1]) || serve(argv[3]) || !misuse_is_refused() ||
+	    (!in_memory && paxosnl_log_set_lineage(handle, state.lineage)))
 		return 1;
 	while (!report()) {
 		if (!unlink("saves"))
 			paxosnl_log_save_begin(handle, saved, NULL);
-		if (paxosnl_log_run(handle, 20))
+		if (paxosnl_log_run(handle, 0))
 			printf("error %s%s: %s\n", strerrorname_np(errno),
 			       paxosnl_log_stalled(handle) ? " stalled" : "",
 			       paxosnl_log_error(handle));
 		flush();
+		usleep(20000);
 	}
 	printf("error: %s\n", paxosnl_log_error(handle));
 	return 1;
