@@ -242,9 +242,9 @@ static void step_audit(const struct audit_view *v)
 /* A slow scrub lets the file grow, and delays the calls that wait until dead records are gone. */
 static void pace_scrubber(void)
 {
-	const bool has_grown = disk_size(server.store->disk) > last.size + last.size / 8 + GROWTH_MIN;
+	const size_t grown = last.size + last.size / 8 + GROWTH_MIN;
 
-	scrubber_hurry(has_grown || server.waits_for_file);
+	scrubber_hurry(disk_size(server.store->disk) > grown || server.waits_for_file);
 	if (lacks_room())
 		scrubber_cancel();
 }

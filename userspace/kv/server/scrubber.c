@@ -85,7 +85,7 @@ static bool keep_pace(size_t bytes, void *pace)
  * A batch thread preempts no other when it wakes. An idle one could starve, and LMDB reuses no page
  * while the scrub runs.
  */
-static void *scrub(void *frozen)
+static void *run_thread(void *frozen)
 {
 	struct pace pace = { .rested_at = clock_now(), .loop_time = read_loop_time() };
 
@@ -102,7 +102,7 @@ void scrubber_start(struct frozen *f)
 	shared.is_cancelled = false;
 	shared.bytes = 0;
 	errno = pthread_getcpuclockid(pthread_self(), &loop_clock) ? :
-		pthread_create(&thread, NULL, scrub, f);
+		pthread_create(&thread, NULL, run_thread, f);
 	if (errno)
 		die(EXIT_FAILED, "cannot start a thread for the scrub: %m");
 	runs = true;

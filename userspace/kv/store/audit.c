@@ -44,7 +44,9 @@ static bool decode(struct bytes value, struct message *m)
 
 	if (value.length < AUDIT_SIZE || !b[2] || b[2] > NODES_MAX)
 		return false;
-	*m = (struct message){ b[2], b[3], b[4], b[5], number_get(b + 6, 8), number_get(b + 14, 8) };
+	*m = (struct message){
+		b[2], b[3], b[4], b[5], number_get(b + 6, 8), number_get(b + 14, 8),
+	};
 	return true;
 }
 

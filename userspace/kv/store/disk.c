@@ -766,7 +766,7 @@ static void commit_step(struct writing *w)
 		must(d, errno);
 }
 
-const char disk_invalid_snapshot[] = "its records are not valid";
+const char *const disk_invalid_snapshot = "its records are not valid";
 
 static const char *load_records(struct writing *w, FILE *file, struct buffer *record)
 {

@@ -49,7 +49,7 @@ struct place {
 /* What reads and walks have found wrong with a file. */
 struct damage {
 	const char *why;	/* of the last one, NULL = none has failed */
-	struct place at;	/* of the last change that was damaged, revision 0 = none is known */
+	struct place at;	/* of the last damaged change, revision 0 = none is known */
 	uint64_t count;		/* of all failures */
 };
 
@@ -110,7 +110,7 @@ void disk_begin_bulk(struct disk *d);
 void disk_read_ahead(struct disk *d, bool on);
 void disk_put(struct disk *d, struct label at, struct bytes record);
 void disk_delete(struct disk *d, struct label label);
-/* Returns false if @cb or damage has ended the walk. It may meet the damage after the last record. */
+/* Returns false if @cb or damage has ended the walk. Damage may show only at its end. */
 bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
 
 /* Hides a dead change from walks and snapshots. Each commit deletes a bounded number of them. */
@@ -151,7 +151,7 @@ int disk_save(struct frozen *f, FILE *file);
 /* Fills an empty disk from a snapshot. Returns a text if that is not valid, or has no room. */
 const char *disk_load(struct disk *d, FILE *file);
 /* The text for a snapshot of paxos-kv that no intact store can have given. */
-extern const char disk_invalid_snapshot[];
+extern const char *const disk_invalid_snapshot;
 
 enum scrub_outcome {
 	SCRUB_CANCELLED,

@@ -59,7 +59,7 @@ static void note_sealed(struct store *s)
 	s->sealed = MAX(s->state.revision, s->state.imported);
 }
 
-/* Only a damaged file can lose the lease of a present value, and release 0.7 has saved such files. */
+/* Only a damaged file can lose the lease of a present value, but release 0.7 saves such files. */
 static void detach_orphans(struct store *s)
 {
 	struct key *k;

@@ -26,10 +26,10 @@ struct reader {
 	struct ahead ahead;
 };
 
-static void require_found(const struct reader *r, struct label label, const void *data)
+static void require_found(const struct reader *r, struct label at, const void *data)
 {
 	const struct disk *d = r->of->disk;
-	MDB_val key = { label.length, label.bytes }, value;
+	MDB_val key = { at.length, at.bytes }, value;
 
 	if (!found(d, mdb_get(r->of->txn, d->dbi, &key, &value)) || value.mv_data != data)
 		file_give_up(d, OUT_OF_PLACE);

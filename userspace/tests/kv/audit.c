@@ -42,8 +42,8 @@ static struct audit_view view_of(const struct host *h)
 	const bool is_live = !h->rebuild_ends;
 
 	return (struct audit_view){
-		world.now, h->interval, (unsigned int)(h - world.hosts), world.members, world.voters,
-		.servers = world.members, .is_live = is_live,
+		world.now, h->interval, (unsigned int)(h - world.hosts), world.members,
+		world.voters, .servers = world.members, .is_live = is_live,
 		.may_submit = is_live && !world.lacks_quorum && !h->value[0],
 		.is_damaged = h->knows_damage, .can_rebuild = !h->lacks_room, .can_give = true,
 	};

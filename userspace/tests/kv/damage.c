@@ -24,13 +24,12 @@ static struct {
 } disk = { -1, -1 };
 
 /* The linker redirects these two. The files are on tmpfs, which may lack direct I/O. */
-int __real_openat64(int directory, const char *path, int flags, mode_t mode);
-int __wrap_openat64(int directory, const char *path, int flags, mode_t mode);
+__typeof__(openat64) __real_openat64, __wrap_openat64;
 __typeof__(pread64) __wrap_pread64;
 
-int __wrap_openat64(int directory, const char *path, int flags, mode_t mode)
+int __wrap_openat64(int directory, const char *path, int flags, ...)
 {
-	const int fd = __real_openat64(directory, path, flags & ~O_DIRECT, mode);
+	const int fd = __real_openat64(directory, path, flags & ~O_DIRECT, 0600);
 
 	if (flags & O_DIRECT)
 		disk.fd = fd;
