@@ -118,7 +118,7 @@ static enum state state_of(const char *trouble)
 		return NO_ROOM_TO_LOAD;
 	if (server.is_outvoted)
 		return OUTVOTED;
-	if (scrub_finds_damage() && !files_lack())
+	if (scrub_finds_damage() && !(files_are_repairing() && files_lack()))
 		return files_are_repairing() ? REBUILDING : DAMAGED;
 	if (files_presence() != FILE_PRESENT)
 		return files_presence() == FILE_DELETED ? DELETED : REPLACED;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Connects the decisions of store/audit.h to the log, the scrub's thread and the files. */
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -32,7 +33,7 @@ static struct {
 
 /* What the server's log and the node have been told. */
 static struct {
-	bool is_damaged, is_quarantined;
+	bool is_damaged, is_quarantined, lacks_room;
 	struct place damaged_at;
 	uint64_t differing;
 	uint64_t agreed_at;
@@ -137,6 +138,16 @@ static void follow_verdict(const struct audit_view *v)
 	files_quarantine();
 }
 
+/* A wrong number in the list of free pages makes a commit write beyond the largest file. */
+static void follow_lack(const struct audit_view *v)
+{
+	const bool lacks_room = disk_lack(server.store->disk) == EFBIG;
+
+	if (lacks_room && !told.lacks_room)
+		audit_request(&audit, v);
+	told.lacks_room = lacks_room;
+}
+
 static void follow_quarantine(void)
 {
 	if (server.is_outvoted && !marks_set_outvoted())
@@ -167,22 +178,17 @@ static void end_scrub(struct scrub_result result)
 	follow_verdict(&v);
 }
 
-/* LMDB reuses no page during a scrub, so the file may grow. */
-static bool lacks_room(void)
-{
-	return room_shortage() || files_lack();
-}
-
 static void begin_scrub(void)
 {
 	struct store *s = server.store;
 	struct frozen *f;
 
 	last.has_store = server.is_current || files_position().instance;
-	f = last.has_store && !lacks_room() && !is_rewriting() ? store_freeze(s) : NULL;
+	/* LMDB reuses no page during a scrub, so the file may grow. */
+	f = last.has_store && !room_shortage() && !is_rewriting() ? store_freeze(s) : NULL;
 	last.request = requested;
 	last.size = disk_size(s->disk);
-	last.total = 2 * (uint64_t)store_used(s) + 1;
+	last.total = SCRUB_PASSES * (uint64_t)store_used(s) + 1;
 	last.is_unreported = false;
 	failures = disk_damage(s->disk).count;
 	if (f)
@@ -245,7 +251,7 @@ static void pace_scrubber(void)
 	const size_t grown = last.size + last.size / 8 + GROWTH_MIN;
 
 	scrubber_hurry(disk_size(server.store->disk) > grown || server.waits_for_file);
-	if (lacks_room())
+	if (room_shortage())
 		scrubber_cancel();
 }
 
@@ -289,6 +295,7 @@ void scrub_tick(void)
 	v = look();
 	follow_damage(&v);
 	follow_verdict(&v);
+	follow_lack(&v);
 	follow_quarantine();
 	step_audit(&v);
 	kept = marks_find_damaged();

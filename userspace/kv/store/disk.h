@@ -153,6 +153,8 @@ const char *disk_load(struct disk *d, FILE *file);
 /* The text for a snapshot of paxos-kv that no intact store can have given. */
 extern const char *const disk_invalid_snapshot;
 
+#define SCRUB_PASSES	3	/* over the bytes of the file */
+
 enum scrub_outcome {
 	SCRUB_CANCELLED,
 	SCRUB_INTACT,

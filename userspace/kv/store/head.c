@@ -58,6 +58,11 @@ static const char *find_difference(const uint8_t *head)
 	return offset == OWN_OFFSET ? NULL : "for another word size";
 }
 
+bool head_is_own(const uint8_t head[LMDB_HEAD_SIZE])
+{
+	return find_magic(head) && !find_difference(head);
+}
+
 bool head_report_other_format(const char *path)
 {
 	const int fd = open(path, O_RDONLY | O_CLOEXEC);

@@ -10,7 +10,6 @@
 #include "pages.h"
 
 #define FREE_DBI	0
-#define META_PAGES	2
 #define WINDOW		(256 * KIB)	/* of one read from the disk */
 #define PAGE_MIN	(4 * KIB)
 #define WRONG_LIST	"its list of free pages is wrong"
@@ -50,6 +49,7 @@ static size_t count_tree(struct pages *p, const struct disk *d, MDB_dbi dbi)
 
 	must(d, mdb_stat(p->txn, dbi, &tree));
 	p->size = tree.ms_psize;
+	p->roots += !!tree.ms_depth;
 	return tree.ms_branch_pages + tree.ms_leaf_pages + tree.ms_overflow_pages;
 }
 
@@ -60,7 +60,8 @@ const char *pages_read(struct pages *p, const struct disk *d, MDB_txn *txn, size
 	const char *why;
 
 	*p = (struct pages){ txn };
-	p->used = count_tree(p, d, FREE_DBI) + count_tree(p, d, d->dbi);
+	p->used = count_tree(p, d, FREE_DBI);
+	p->used += count_tree(p, d, d->dbi);
 	l.limit = count ? : MAP_SIZE / p->size;
 	if (l.limit > MAP_SIZE / p->size || p->used > l.limit)
 		return WRONG_LIST;
@@ -95,8 +96,7 @@ static bool has_cached_page(int fd, off64_t at, size_t length)
 	return has;
 }
 
-/* Other errors, such as a lack of memory, say nothing about the disk. */
-static bool is_medium_error(int error)
+bool is_medium_error(int error)
 {
 	return error == EIO || error == EBADMSG || error == EILSEQ || error == ENODATA ||
 	       error == EUCLEAN;
@@ -113,7 +113,7 @@ static const char *compare_run(const struct comparison *c, size_t first, size_t 
 	size_t i;
 
 	if (count == 1 && is_unreadable)
-		return "a block is unreadable";
+		return UNREADABLE;
 	if (length < 0 && !is_unreadable)
 		return NULL;
 	if (length != (ssize_t)(count * size) ||

@@ -5,18 +5,27 @@
 
 #include "file.h"
 
+#define META_PAGES	2
+#define UNREADABLE	"a block is unreadable"
+
 /* The pages of one commit. */
 struct pages {
 	MDB_txn *txn;
 	size_t size;		/* of a page */
 	size_t count;
 	size_t used;		/* by the two trees */
+	size_t roots;		/* the trees that are not empty */
 	uint8_t *is_free;	/* for each page; the caller frees it */
 };
+
+/* Other errors, such as a lack of memory, say nothing about the disk. */
+bool is_medium_error(int error);
 
 /* Each returns NULL, or says how the file is damaged. @count is 0 if it is not known. */
 const char *pages_read(struct pages *p, const struct disk *d, MDB_txn *txn, size_t count);
 /* Compares the used pages on the disk with their copies in the page cache. */
 const char *pages_compare(const struct pages *p, scrub_pace pace, void *data);
+/* In layout.c. @pace may be NULL. */
+const char *pages_check_layout(const struct pages *p, scrub_pace pace, void *data);
 
 #endif /* KV_PAGES_H */

@@ -26,6 +26,7 @@ static __noreturn void check_file(const char *path)
 	const char *why;
 	struct disk *d;
 	size_t i;
+	int fd;
 
 	prctl(PR_SET_NAME, CHECK_NAME);
 	prctl(PR_SET_DUMPABLE, 0);
@@ -34,10 +35,13 @@ static __noreturn void check_file(const char *path)
 	signal(SIGVTALRM, SIG_DFL);
 	setitimer(ITIMER_VIRTUAL, &(struct itimerval){ .it_value.tv_sec = CHECK_SECONDS }, NULL);
 	d = file_open(path, TO_CHECK, &at);
-	/* The file is mapped. The server's connections and its lock must not last for the check. */
-	close_range(STDERR_FILENO + 1, ~0U, 0);
+	/* The server's connections and its lock must not last for the check. */
+	must(d, mdb_env_get_fd(d->env, &fd));
+	close_range(STDERR_FILENO + 1, (unsigned int)fd - 1, 0);
+	close_range((unsigned int)fd + 1, ~0U, 0);
 	must(d, mdb_env_info(d->env, &info));
-	why = pages_read(&pages, d, d->txn, info.me_last_pgno + 1);
+	why = pages_read(&pages, d, d->txn, info.me_last_pgno + 1) ? :
+	      pages_check_layout(&pages, NULL, NULL);
 	if (why)
 		file_give_up(d, why);
 	if (d->total && !at.instance)
@@ -129,6 +133,8 @@ struct scrub_result disk_scrub(struct frozen *f, scrub_pace pace, void *data)
 	why = pages_read(&pages, f->disk, f->txn, f->pages) ? : guard_run(verify_position, f);
 	if (!why)
 		on_disk = pages_compare(&pages, keep_pace, &s);
+	if (!why)
+		why = pages_check_layout(&pages, keep_pace, &s);
 	free(pages.is_free);
 	f->wants_digest = true;
 	if (!why && !s.is_cancelled && frozen_walk(f, label_of(LABEL_ALARM, 0, 0), pass_record, &s))

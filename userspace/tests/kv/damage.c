@@ -227,6 +227,37 @@ static void e19_no_flipped_bit_reaches_a_snapshot_or_an_answer(void)
 	check(found > 1000 && !judge_damage(r, digest));
 }
 
+/* Reads need none of these fields, but the next commit of that page does. */
+static void e19_a_wrong_head_of_a_page_is_found(void)
+{
+	struct replica *r = begin();
+	const size_t leaf = offset_of(r, "value of 150") / PAGE * PAGE, kind = sizeof(size_t) + 2;
+	size_t overflow, i;
+	unsigned int bit;
+	uint8_t byte;
+
+	check(!apply(r, "{put:{key:'long',value:'start of it%09000d'}}", 0));
+	replica_commit(r);
+	overflow = offset_of(r, "start of it") / PAGE * PAGE;
+	image = file_of(r->path);
+	for (i = 0; i < 9 * 8; i++) {
+		const size_t places[] = {
+			leaf, leaf + kind, leaf + kind + 4, leaf + kind + 5, overflow,
+			overflow + kind + 2, kind + 6, PAGE + kind + 6, PAGE + kind + 10,
+		};
+		const size_t at = places[i / 8];
+
+		bit = (unsigned int)i % 8;
+		snprintf(tap_note, sizeof(tap_note), "byte %zu, bit %u: ", at, bit);
+		byte = image.data[at] ^ (uint8_t)(1U << bit);
+		poke(r, at, &byte, 1);
+		check(scrub(r).outcome == SCRUB_DAMAGED && (bit || !file_is_sound(r->path)));
+		poke(r, at, image.data + at, 1);
+	}
+	buffer_free(&image);
+	check(scrub(r).outcome == SCRUB_INTACT);
+}
+
 static void e19_no_lost_or_misdirected_page_reaches_a_snapshot(void)
 {
 	struct replica *r = begin();
@@ -451,6 +482,7 @@ static void e21_the_digest_covers_keys_history_leases_and_accounts(void)
 int main(void)
 {
 	run(e19_no_flipped_bit_reaches_a_snapshot_or_an_answer);
+	run(e19_a_wrong_head_of_a_page_is_found);
 	run(e19_no_lost_or_misdirected_page_reaches_a_snapshot);
 	run(e19_a_lost_commit_is_not_saved);
 	run(e19_an_unreadable_block_ends_no_process);
