@@ -162,6 +162,7 @@ limits=(
 	'mixed(-scrub)?			.scenes.range_capped.median <= 700'
 	'mixed(-scrub)?			.scenes.list_warm.median <= 160000'
 	'mixed(-scrub)?			.scenes.list_cold.median <= 235000'
+	'mixed-scrub			.scrubbing >= 0.8'
 
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'

@@ -5,8 +5,8 @@
 # to 4 KiB, or $COUNT. The disks have a write cache, and all clients are at a follower. The scenes
 # list_* give the time of a whole list. $SCENES selects scenes.
 #
-# mixed-scrub: the same, but each scene begins with a scrub on all hosts. A scene's "scrubbing" is
-# true if that scrub still runs at the clients' server when the scene ends.
+# mixed-scrub: the same, while the clients' server has one scrub after another. "scrubbing" is the
+# share of the time in which one runs. The other hosts have none, because they share its CPU here.
 
 # shellcheck disable=SC2034,SC2154	# the parts of the guest share their variables
 
@@ -32,29 +32,6 @@ add_scenes() {
 # The server gets a cgroup of its own, with its priority, so that its page cache can be limited.
 mixed_evict() {
 	echo "$server" >/tmp/cgroup/0/cgroup.procs && mix evict "$server" "$file"
-}
-
-mixed_scrubber() {
-	grep -slx kv-scrub /proc/"$server"/task/*/comm
-}
-
-# In mixed-scrub, waits for a new scrub, and sets $scrubber to its thread.
-mixed_await_scrub() {
-	local earlier end=$((SECONDS + 60))
-
-	[ -n "$scrubs" ] || return 0
-	earlier=$(mixed_scrubber)
-	until scrubber=$(mixed_scrubber) && [ "$scrubber" != "$earlier" ]; do
-		[ $SECONDS -lt $end ] && sleep 0.01 || return
-	done
-}
-
-mixed_note_scrub() {
-	local scrubbing=false
-
-	[ -n "$scrubs" ] || return 0
-	[ ! -e "$scrubber" ] || scrubbing=true
-	echo "{ \"$1\": { \"scrubbing\": $scrubbing } }" >>/tmp/scenes
 }
 
 # ranges_beside MS LOAD: the README's client sends 100 Puts and 100 Ranges a second. Appends the
@@ -115,7 +92,7 @@ mixed_range_cold() {
 	local round
 
 	for ((round = 0; round < cold_rounds; round++)); do
-		mixed_await_scrub && mixed_evict && ranges_beside 100 list || return
+		mixed_evict && ranges_beside 100 list || return
 	done
 	add_ranges range_cold
 }
@@ -147,8 +124,35 @@ mixed_begin() {
 	fi >&2
 }
 
+# Prints a value ASK of a routine round every 20 ms, and notes whether the server scrubs. It starts
+# no process, which would take more CPU time than the scrub.
+mixed_ask_scrubs() {
+	local silent thread name scrubbing
+
+	exec {silent}<> <(:)
+	until [ -e /tmp/scrubs.end ]; do
+		printf '\1\2\1\1\10\1%016d\n' 0
+		read -rt 0.02 -u "$silent"
+		scrubbing=0
+		for thread in /proc/"$server"/task/*/comm; do
+			! read -r name 2>/dev/null <"$thread" || [ "$name" != kv-scrub ] || scrubbing=1
+		done
+		echo $scrubbing >>/tmp/scrubs
+	done
+}
+
+mixed_begin_scrubs() {
+	local i
+
+	for i in 1 2 3; do
+		[ "$i" = "$node" ] || paxosctl -n "n$i" group set g1 scrub off || return
+	done
+	rm -f /tmp/scrubs.end
+	mixed_ask_scrubs | joined_host "$node" paxosctl -n "n$node" log append g1 topic kv &
+} >&2
+
 mixed_scenes_run() {
-	local node server file name scrubber i
+	local node server file name
 
 	node=$(($(clients_leader) % 3 + 1))
 	server=${pids[node - 4]}
@@ -157,14 +161,11 @@ mixed_scenes_run() {
 	echo +memory >/tmp/cgroup/cgroup.subtree_control &&
 		echo "${unit_priority##* }" >/tmp/cgroup/0/cpu.weight.nice &&
 		(mix_at fill) && sleep 3 || return
-	for i in ${scrubs:+1 2 3}; do
-		joined_host "$i" paxosctl -n "n$i" group set g1 scrub 1000 >&2 || return
-	done
+	[ -z "$scrubs" ] || mixed_begin_scrubs || return
 	for name in "${mixed_scenes[@]}"; do
 		[[ $name =~ ^(${SCENES:-.*})$ ]] || continue
 		echo "scene $name" >&2
-		mixed_await_scrub && "mixed_$name" && mixed_note_scrub "$name" &&
-			cp /tmp/scenes "$OUT/scenes" || return
+		"mixed_$name" && cp /tmp/scenes "$OUT/scenes" || return
 	done
 }
 
@@ -174,10 +175,13 @@ mixed_row() {
 
 	keys=$(count 5000 1)
 	: >/tmp/scenes
+	: >/tmp/scrubs
 	cached mixed_begin && mixed_scenes_run &&
 		jq -sc --arg system "$1" --argjson keys "$keys" --argjson floor_us "$floor_us" \
-			'{ $system, $keys, $floor_us, scenes: reduce .[] as $s ({}; . * $s) }' \
+			--slurpfile scrubs /tmp/scrubs '{ $system, $keys, $floor_us, scenes: add } +
+			($scrubs | if any then { scrubbing: (add / length) } else {} end)' \
 			/tmp/scenes || rc=1
+	: >/tmp/scrubs.end
 	[ "$system" = etcd ] || joined_stop
 	latency_end
 	return $rc
