@@ -140,3 +140,31 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Datagrams keep counting as send-{{ $labels.reason }}: see paxosctl stats."
+
+      - alert: PaxosDamageFound
+        expr: paxos_scrub_damaged > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} has found damage on its disk: run paxosctl group health."
+
+      - alert: PaxosScrubOverdue
+        expr: >-
+          time() - paxos_scrub_completed_timestamp_seconds
+          > ignoring (part) group_left 2 * (paxos_scrub_interval_seconds > 0)
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The scrub of {{ $labels.group }} does not complete: run paxosctl group scrub."
+
+      # These two need the metrics of paxos-kv.
+      - alert: PaxosKvReplicasDiffer
+        expr: paxos_kv_replicas_differing > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} sees replicas that differ: run paxosctl group health."
+
+      - alert: PaxosKvStoreDamaged
+        expr: paxos_kv_store_damaged == 1 or paxos_kv_store_repaired == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "The store of {{ $labels.instance }} was damaged: its disk is probably failing."

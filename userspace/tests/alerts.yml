@@ -205,3 +205,46 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosUnhealthy"}', value: 1}
           - {labels: '{alertname="PaxosUnchecked"}', value: 1}
+
+  - name: one group has found damage, and the scrub of one does not complete
+    interval: 1m
+    input_series:
+      - {series: 'paxos_scrub_damaged{group="g",part="snapshots"}', values: 0+0x9 1+0x80}
+      - {series: 'paxos_scrub_damaged{group="h",part="snapshots"}', values: 0+0x90}
+      - {series: 'paxos_scrub_interval_seconds{group="g"}', values: 600+0x90}
+      - {series: 'paxos_scrub_interval_seconds{group="h"}', values: 600+0x90}
+      - {series: 'paxos_scrub_interval_seconds{group="off"}', values: 0+0x90}
+      - series: paxos_scrub_completed_timestamp_seconds{group="g",part="snapshots"}
+        values: -600+60x90
+      - series: paxos_scrub_completed_timestamp_seconds{group="h",part="snapshots"}
+        values: 0+0x90
+      - series: paxos_scrub_completed_timestamp_seconds{group="off",part="snapshots"}
+        values: 0+0x90
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 90m
+        exp_samples:
+          - {labels: '{alertname="PaxosDamageFound"}', value: 1}
+          - {labels: '{alertname="PaxosScrubOverdue"}', value: 1}
+
+  - name: one store is damaged, one was repaired, and one server sees replicas that differ
+    interval: 1m
+    input_series:
+      - {series: 'paxos_kv_store_damaged{instance="a"}', values: 0+0x4 1+0x5}
+      - {series: 'paxos_kv_store_repaired{instance="a"}', values: 0+0x10}
+      - {series: 'paxos_kv_store_damaged{instance="b"}', values: 0+0x10}
+      - {series: 'paxos_kv_store_repaired{instance="b"}', values: 0+0x4 1+0x5}
+      - {series: 'paxos_kv_replicas_differing{instance="a"}', values: 0+0x10}
+      - {series: 'paxos_kv_replicas_differing{instance="c"}', values: 0+0x4 2+0x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="PaxosKvStoreDamaged"}', value: 2}
+          - {labels: '{alertname="PaxosKvReplicasDiffer"}', value: 1}

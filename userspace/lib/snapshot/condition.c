@@ -26,7 +26,8 @@
 #define CONDITIONS	"conditions"
 #define SLOT		((off64_t)sizeof(struct condition_text))
 #define VITALS_AT(i)	(CONDITIONS_MAX * SLOT + (i) * (off64_t)sizeof(struct vitals))
-#define SCRUB_AT(i)	(VITALS_AT(CONDITIONS_MAX) + (i) * (off64_t)sizeof(struct paxos_access_scrub))
+#define SCRUB_AT(i) \
+	(VITALS_AT(CONDITIONS_MAX) + (i) * (off64_t)sizeof(struct paxos_access_scrub))
 
 /* The last byte of a slot. */
 enum slot_mark { SLOT_PLAIN, SLOT_HAS_VITALS, SLOT_ABANDONED };
@@ -164,7 +165,7 @@ static int slot_fill(struct store *st, struct condition_slot *slot, const struct
 	for (level = 0; level < CONDITION_LEVELS; level++)
 		if (level != c->level)
 			lock_bytes(slot->fd, F_UNLCK, start + 1 + level, 1);
-	/* This comes last, so whoever finds a result also finds the report that explains it. */
+	/* This comes last, so a command that finds a result also finds its report. */
 	slot_write_scrub(slot, &c->scrub);
 	return 0;
 }

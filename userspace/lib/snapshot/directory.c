@@ -155,16 +155,29 @@ void store_unlock(int lock)
 	close(lock);
 }
 
+/* Rename @file to @aside if it still is the file that is open as @fd. @how is for flock(). */
+int store_set_damaged(struct store *st, const char *file, const char *aside, int fd, int how)
+{
+	const int lock = store_lock(st, "lock", how);
+	char from[PATH_MAX], to[PATH_MAX];
+	struct stat named, opened;
+	int rc = 0;
+
+	if (lock < 0)
+		return lock;
+	if (!stat(store_path(st, file, from), &named) && !fstat(fd, &opened) &&
+	    named.st_ino == opened.st_ino && rename(from, store_path(st, aside, to)))
+		rc = store_error(st, -errno, "rename", file);
+	store_unlock(lock);
+	return rc;
+}
+
 /*
  * Report that the snapshot cannot be read. If it is damaged, rename it to "damaged". Programs then
  * do not trim the log up to the damaged snapshot, and the helper gets a new snapshot.
  */
 int store_unreadable(struct store *st, const struct snapshot *s, int error)
 {
-	char path[PATH_MAX], aside[PATH_MAX];
-	struct stat named, opened;
-	int lock;
-
 	if (error == -EPROTONOSUPPORT)
 		return nl_errorf(st->nl, error, "%s/snapshot " SNAPSHOT_IS_LATER, st->dir,
 				 s->version, SNAPSHOT_VERSION);
@@ -179,15 +192,10 @@ int store_unreadable(struct store *st, const struct snapshot *s, int error)
 	 * If the store is already locked, the holder of the lock may be replacing the snapshot
 	 * right now. In that case do not rename the file.
 	 */
-	lock = store_lock(st, "lock", LOCK_EX | LOCK_NB);
-	if (lock < 0)
+	if (store_set_damaged(st, "snapshot", "damaged", s->fd, LOCK_EX | LOCK_NB))
 		return nl_error(st->nl, -EBADMSG, "the snapshot is damaged");
-	store_path(st, "damaged", aside);
-	if (!stat(store_path(st, "snapshot", path), &named) && !fstat(s->fd, &opened) &&
-	    named.st_ino == opened.st_ino)
-		rename(path, aside);
-	store_unlock(lock);
-	return nl_errorf(st->nl, -EBADMSG, "the snapshot is damaged, and is now %s", aside);
+	return nl_errorf(st->nl, -EBADMSG, "the snapshot is damaged, and is now %s/damaged",
+			 st->dir);
 }
 
 /*

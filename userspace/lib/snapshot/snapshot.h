@@ -188,6 +188,7 @@ int store_find_sessions(struct store *st, struct snapshot *s);
 int store_write_stateless(struct store *st, const char *file, const struct paxosnl_sessions *t,
 			  const struct label *label);
 int store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
+int store_set_damaged(struct store *st, const char *file, const char *aside, int fd, int how);
 int store_unreadable(struct store *st, const struct snapshot *s, int error);
 int store_commit(struct store *st, const char *file, const struct snapshot *s);
 int store_commit_sessions(struct store *st, const char *file, const struct snapshot *s);

@@ -332,6 +332,11 @@ static const struct command commands[] = {
 	  "       The exit status is 0 if each group has a leader, all voters vote, and no other\n"
 	  "       fault is found.\n"
 	  "       skip-alarms: an alarm of an application is only a warning." },
+	{ "scrub", group_scrub,
+	  "scrub [ NAME [ timeout MS ] ]\n"
+	  "       Verify this host's snapshot files and application state now, and wait.\n"
+	  "       The exit status is 2 for damage, and 3 if a part could not be checked.\n"
+	  "       timeout: give up on a part that makes no progress for so long." },
 	{ "recover", group_recover,
 	  "recover NAME [ jump N ] [ force ]\n"
 	  "       Make a new group out of the log of this node. Use this command only if a majority of\n"

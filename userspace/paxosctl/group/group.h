@@ -45,6 +45,7 @@ int group_init(struct ctl *ctl, int argc, char **argv);
 
 /* sync.c */
 
+int group_scrub(struct ctl *ctl, int argc, char **argv);
 int group_sync(struct ctl *ctl, int argc, char **argv);
 int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
 		       char differs[DIFFERS_MAX]);

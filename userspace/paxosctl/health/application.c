@@ -11,20 +11,6 @@
 
 #define ATTACH_MS	1500	/* a server that runs reaches a group that has just started */
 
-/* A writer of the group must not send commands to root's terminal, nor forge further lines. */
-static const char *printable(char *text)
-{
-	unsigned char *c;
-
-	for (c = (unsigned char *)text; *c; c++) {
-		if (c[0] == 0xc2 && c[1] >= 0x80 && c[1] < 0xa0)
-			memset(c, '?', 2);
-		else if (*c < ' ' || *c == 0x7f)
-			*c = ' ';
-	}
-	return text;
-}
-
 static void found_condition(struct health *h, struct condition *c)
 {
 	const bool alarm = c->level == PAXOSNL_HEALTH_ALARM;

@@ -28,7 +28,7 @@ enum finding_kind {
 	IS_NO_HELPER, IS_NO_ROOM, IS_NOT_STORED, IS_UNIT_DISABLED, IS_CONF_DAMAGED, IS_KEY_DAMAGED,
 	IS_ACCESS_DAMAGED, IS_JOURNAL_GONE, IS_NOT_MOUNTED, IS_NO_MODULE, IS_OLD_SERVICE,
 	IS_NO_COPY, IS_FEW_COPIES, IS_FAILED, IS_SAVES_MUCH, IS_LOG_SHORT, IS_REJECTED,
-	IS_QUARANTINED,
+	IS_QUARANTINED, IS_SNAPSHOT_DAMAGED,
 	KINDS
 };
 
@@ -187,6 +187,7 @@ void check_placement(struct health *h);
 void read_rebuild(struct health *h);
 void tell_rebuild(struct health *h);
 void print_rebuild(const struct health *h);
+void check_scrub(struct health *h);
 void check_applications(struct health *h);
 void check_service(struct health *h);
 void check_boot(struct health *h);

@@ -105,6 +105,7 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 	if (!h.hidden && !h.offline) {
 		check_tcp(&h);
 		check_state(&h);
+		check_scrub(&h);
 		check_applications(&h);
 	}
 	check_placement(&h);

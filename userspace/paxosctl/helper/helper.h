@@ -3,6 +3,7 @@
 #ifndef PAXOSCTL_HELPER_H
 #define PAXOSCTL_HELPER_H
 
+#include "scrub/files.h"
 #include "trim/auto.h"
 #include "trim/trim.h"
 #include "util/report.h"
@@ -24,6 +25,15 @@ struct child {
 	bool listens;			/* the child waits for an order, or is about to exit */
 };
 
+struct scrubber {
+	bool started;			/* @record was read */
+	struct scrub_plan plan;
+	struct scrub_record record;
+	struct scrub_record written;
+	struct scrub_job *job;		/* NULL = no scrub runs */
+	pid_t pid;			/* of the child that has @job */
+};
+
 /* A run of "snapshot run". Times are in ms. */
 struct helper {
 	struct ctl *ctl;
@@ -33,6 +43,7 @@ struct helper {
 	struct rebuild machine;
 	struct rebuild_status shown;	/* as health has it */
 	struct child child;
+	struct scrubber scrubber;
 	uint64_t kept;			/* the entries after this instance are kept, 0 = none */
 	int keeping;			/* by this lock */
 	int errors[PAXOS_NODE_MAX];	/* the last one of each source is not printed again */
@@ -85,6 +96,11 @@ void helper_release(struct helper *h);
 
 void helper_search(struct helper *h, bool round);
 void helper_trim(struct helper *h, bool round);
+
+/* scrub.c */
+
+void helper_scrub(struct helper *h);
+void helper_end_scrub(struct helper *h);
 
 /* expire.c */
 

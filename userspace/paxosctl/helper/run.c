@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * paxosctl snapshot run: the helper of a node. It gets a snapshot from a member when the node needs
- * one, trims the log according to the trim policy, and ends idle sessions. A child process sends
- * this node's snapshot to members that ask for it.
+ * one, trims the log according to the trim policy, ends idle sessions, and scrubs the node's files.
+ * A child process sends this node's snapshot to members that ask for it.
  *
  * The helper does most of its work in rounds, one round each second. The log is called crowded if
  * it is more than five eighths full. For a crowded log, the helper also trims and fetches snapshots
@@ -97,6 +97,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 			if (waitpid(listener, NULL, WNOHANG) && !stop_asked())
 				return fail("the process that serves the members has ended");
 			helper_expire(h);
+			helper_scrub(h);
 			round_at = now_ms() + ROUND;
 		}
 		if (g->has_identity)

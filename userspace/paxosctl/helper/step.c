@@ -111,6 +111,7 @@ static void step_keep(struct helper *h, uint64_t instance)
 void helper_release(struct helper *h)
 {
 	child_end(&h->child);
+	helper_end_scrub(h);
 	step_keep(h, 0);
 }
 

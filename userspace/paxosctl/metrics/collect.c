@@ -28,6 +28,7 @@ enum metric {
 	COMMIT, WRITE,
 	INSTANCES, MESSAGES, BYTES, DROPS, UNSENT, EVENTS,
 	HEALTHY, FINDING, CHECK_AGE,
+	SCRUB_INTERVAL, SCRUB_COMPLETED, SCRUB_DAMAGED,
 	METRICS
 };
 
@@ -76,6 +77,12 @@ static const struct {
 	[FINDING] = { "health_finding", "gauge",
 		      "1 for each kind of fault or warning that it found." },
 	[CHECK_AGE] = { "health_age_seconds", "gauge", "Time since that check." },
+	[SCRUB_INTERVAL] = { "scrub_interval_seconds", "gauge",
+			     "Time between two scrubs, 0 if they are off." },
+	[SCRUB_COMPLETED] = { "scrub_completed_timestamp_seconds", "gauge",
+			      "When the last complete scrub of this part ended." },
+	[SCRUB_DAMAGED] = { "scrub_damaged", "gauge",
+			    "Damage in this part that the operator has not cleared." },
 };
 
 /* The first entry whose prefix fits a counter's name wins. The rest of the name is the @label. */
@@ -228,6 +235,7 @@ static void collect_state(struct collection *c, const struct paxosnl_group *g)
 	sample(c, NEEDS, "", g->needs_snapshot);
 	sample(c, LOG_SIZE, "", g->log_size);
 	sample(c, LOG_USED, "", g->log_used);
+	sample_seconds(c, SCRUB_INTERVAL, "", "", 1000ull * path_scrub_interval(&c->nl->path));
 }
 
 static int collect_leader(struct collection *c)
@@ -265,6 +273,18 @@ static int collect_group(struct collection *c, struct census *census)
 	return collect_leader(c) ? : paxosnl_histogram_get(c->nl, name, collect_histogram, c);
 }
 
+static void collect_scrub(struct collection *c)
+{
+	const char *part = ",part=\"snapshots\"";
+	struct scrub_report r;
+
+	if (!report_read_scrub(c->group, &r))
+		return;
+	if (r.completed)
+		sample_seconds(c, SCRUB_COMPLETED, "", part, 1000 * r.completed);
+	sample(c, SCRUB_DAMAGED, part, r.damaged);
+}
+
 static void collect_verdict(const char *group, const struct verdict *v, void *data)
 {
 	struct collection *c = data;
@@ -287,6 +307,7 @@ static void collect_verdict(const char *group, const struct verdict *v, void *da
 	}
 	sample(c, HEALTHY, "", healthy);
 	sample_seconds(c, CHECK_AGE, "", "", 1000 * (now_ms() - v->time));
+	collect_scrub(c);
 }
 
 /* All groups get their first look at once, so that the waits for late voters do not add up. */

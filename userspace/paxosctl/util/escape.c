@@ -2,6 +2,7 @@
 /* Convert bytes to text. Text for a person uses backslash escapes, and JSON uses base64. */
 #include <sodium.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "paxosctl.h"
 
@@ -72,4 +73,18 @@ char *base64(const void *bytes, size_t length)
 	if (!text)
 		return NULL;
 	return sodium_bin2base64(text, size, bytes, length, sodium_base64_VARIANT_ORIGINAL);
+}
+
+/* A writer of the group must not send commands to root's terminal, nor forge further lines. */
+const char *printable(char *text)
+{
+	unsigned char *c;
+
+	for (c = (unsigned char *)text; *c; c++) {
+		if (c[0] == 0xc2 && c[1] >= 0x80 && c[1] < 0xa0)
+			memset(c, '?', 2);
+		else if (*c < ' ' || *c == 0x7f)
+			*c = ' ';
+	}
+	return text;
 }

@@ -101,6 +101,7 @@ void print_ballot(struct print *p, const char *key, const char *label,
 
 char *escape(const void *bytes, size_t length);
 char *base64(const void *bytes, size_t length);
+const char *printable(char *text);
 
 /* address.c */
 
@@ -308,6 +309,7 @@ bool path_may_exist(const char *path);
 
 uint64_t now_ms(void);
 uint64_t now_us(void);
+uint64_t wall_ms(void);
 
 /* program.c */
 

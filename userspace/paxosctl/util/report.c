@@ -25,6 +25,7 @@
 #define DISK	(TROUBLES + 9)
 #define DEVICE	(TROUBLES + 10)
 #define FILES	(TROUBLES + 11)	/* of the host, not of a group */
+#define SCRUB	(TROUBLES + 12)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -279,6 +280,16 @@ bool report_read_history(const char *group, struct history *h)
 	return report_read(group, HISTORY, h, sizeof(*h));
 }
 
+void report_scrub(const char *group, const struct scrub_report *r)
+{
+	report_write(group, SCRUB, r, sizeof(*r));
+}
+
+bool report_read_scrub(const char *group, struct scrub_report *r)
+{
+	return report_read(group, SCRUB, r, sizeof(*r));
+}
+
 void report_rebuilt(const char *group, const struct rebuilt *r)
 {
 	report_write(group, REBUILT, r, sizeof(*r));
@@ -387,4 +398,5 @@ void report_forget(const char *group)
 
 	for (kind = 0; kind <= DEVICE; kind++)
 		report_remove(group, kind);
+	report_remove(group, SCRUB);
 }

@@ -153,6 +153,15 @@ struct history {
 void report_history(const char *group, const struct history *h);
 bool report_read_history(const char *group, struct history *h);
 
+/* The scrubs of the snapshot files, for the metrics. */
+struct scrub_report {
+	uint64_t completed;	/* end of the last complete scrub, see wall_ms(); 0 = never */
+	uint64_t damaged;	/* files that were set aside, and are not deleted */
+};
+
+void report_scrub(const char *group, const struct scrub_report *r);
+bool report_read_scrub(const char *group, struct scrub_report *r);
+
 void report_rebuilt(const char *group, const struct rebuilt *r);
 bool report_read_rebuilt(const char *group, struct rebuilt *r);
 
