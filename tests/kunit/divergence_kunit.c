@@ -254,6 +254,22 @@ static void false_hello_under_load_stops_nobody(struct kunit *test)
 	expect_service(c, 2, 0);
 }
 
+static void snapshot_of_the_minority_voids_the_matches(struct kunit *test)
+{
+	struct cluster *c = diverge(test, 3);
+	struct paxos_base *base;
+	u64 last;
+
+	c->cut[0] = paxos_node_bit(2);
+	c->cut[2] = paxos_node_bit(2);
+	expect_service(c, 1, 0);
+	last = prefix_of(c, 3);
+	base = cluster_base(c, 3, last, 0);
+	KUNIT_EXPECT_TRUE(test, paxos_divergence_serves(cluster_core(c, 2)));
+	KUNIT_ASSERT_EQ(test, cluster_install(c, 2, base, last), 0);
+	KUNIT_EXPECT_FALSE(test, paxos_divergence_serves(cluster_core(c, 2)));
+}
+
 static void disagreement_marks_the_node(struct kunit *test)
 {
 	struct cluster *c = start(cluster_new(test, 3), 0);
@@ -375,6 +391,7 @@ static struct kunit_case divergence_cases[] = {
 	KUNIT_CASE(match_below_the_mark_does_not_count),
 	KUNIT_CASE(further_differences_of_a_member_need_no_new_match),
 	KUNIT_CASE(false_hello_under_load_stops_nobody),
+	KUNIT_CASE(snapshot_of_the_minority_voids_the_matches),
 	KUNIT_CASE(disagreement_marks_the_node),
 	KUNIT_CASE(equivocation_refuses_nothing),
 	KUNIT_CASE(voter_without_state_breaks_no_tie),

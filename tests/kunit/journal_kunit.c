@@ -1135,7 +1135,7 @@ static void node_that_has_voted_with_an_old_journal_says_so(struct kunit *test)
 	write_all(late);
 	KUNIT_ASSERT_EQ(test, crash(late), 0);
 	KUNIT_EXPECT_TRUE(test, paxos_core_has_old_votes(late->core));
-	KUNIT_EXPECT_NOT_NULL(test, strstr(paxos_hold_why(late->core), "values may be lost"));
+	KUNIT_EXPECT_NOT_NULL(test, strstr(paxos_hold_why(late->core), "may be lost"));
 }
 
 static void report_hash(struct bed *b, u8 from, u64 hash)

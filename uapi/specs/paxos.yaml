@@ -806,8 +806,8 @@ attribute-sets:
         name: diverged-at
         type: u64
         doc: >-
-          The logs have differed at or below this instance. After a start, this is the
-          decided prefix in the journal.
+          The logs have differed at or below this instance. A start or a snapshot raises
+          it to the decided prefix.
       -
         name: matching
         type: u64

@@ -11,6 +11,7 @@
 #include "change.h"
 #include "replica/catchup.h"
 #include "replica/fragment.h"
+#include "state/divergence.h"
 #include "state/submission.h"
 
 static_assert(PAXOS_INLINE_MAX == PAXOS_WIRE_FRAGMENT_SIZE, "a base has room for each change");
@@ -248,6 +249,7 @@ static void base_continue(struct paxos_core *core, const struct paxos_base *base
 {
 	paxos_log_skip(&core->log, be64_to_cpu(base->instance), be64_to_cpu(base->hash));
 	core->log.horizon = max(core->log.horizon, be64_to_cpu(base->horizon));
+	paxos_divergence_skip(core, ob);
 	/*
 	 * A value that this node submitted may have been decided in a skipped instance. This node
 	 * would never see that decision, so the submission would never finish.

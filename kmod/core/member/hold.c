@@ -12,6 +12,14 @@
 #include "hold.h"
 #include "leader/quiesce.h"
 
+#define WHY_OLD_VOTES								\
+	"this node has voted with an old copy of its journal, so values may be lost: "	\
+	"compare the logs of all hosts before you replace it"
+
+#define WHY_OLD_DIVERGED							\
+	"the journal is an old copy, and the logs have diverged: "		\
+	"choose the log to keep before you replace it"
+
 /**
  * paxos_hold_begin - stop voting and leading until an operator steps in
  * @core: the group
@@ -272,8 +280,8 @@ const char *paxos_hold_why(const struct paxos_core *core)
 	if (core->volatile_store && core->hold == PAXOS_HOLD_CLONED)
 		return "this machine was cloned or restored: delete the group and add it again";
 	if (paxos_core_has_old_votes(core))
-		return "this node has voted with an old copy of its journal, so values may be lost: compare the logs of all hosts before you replace it";
+		return WHY_OLD_VOTES;
 	if (core->hold == PAXOS_HOLD_OLD && core->divergence.marked)
-		return "the journal is an old copy, and the logs have diverged: choose the log to keep before you replace it";
+		return WHY_OLD_DIVERGED;
 	return why[core->hold];
 }

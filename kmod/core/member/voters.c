@@ -241,7 +241,7 @@ static const char *why_no_voter(const struct paxos_core *core, u8 node, int *err
 	if (is_late(core, node))
 		return "the node must learn the log first: try again later";
 	if (!paxos_divergence_admits(core, node))
-		return "the logs have diverged, and the node is not known to have the majority's log";
+		return "the logs have diverged: the node must match the majority's log first";
 	return NULL;
 }
 

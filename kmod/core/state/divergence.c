@@ -108,6 +108,14 @@ void paxos_divergence_compare_due(struct paxos_core *core, struct paxos_outbox *
 	core->divergence.due = due;
 }
 
+/* A snapshot has replaced the log. It may come from the other side, so the matches are void. */
+void paxos_divergence_skip(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	paxos_divergence_compare_due(core, ob);
+	if (core->divergence.marked)
+		core->divergence.instance = max(core->divergence.instance, core->log.prefix);
+}
+
 /* Two values are reported as chosen for @instance. @from is 0 if this node has counted one. P17 */
 void paxos_divergence_disagree(struct paxos_core *core, u8 from, u64 instance,
 			       struct paxos_outbox *ob)

@@ -344,7 +344,7 @@ static const struct command commands[] = {
 	  "       force: even if this node has trimmed past the state of its application." },
 	{ "clear", group_clear,
 	  "clear NAME\n"
-	  "       Clear the faults log-diverged and equivocation on this host. No data is deleted." },
+	  "       Clear the faults log-diverged and equivocation here. No data is deleted." },
 	{ "sync", group_sync,
 	  "sync FILE [ keep ]\n"
 	  "       Add or change groups so that they match FILE. \"group show batch\" prints such a file.\n"

@@ -303,14 +303,16 @@ const char *finding_remedy(const struct health *h, const struct finding *f, char
 	char address[ADDRESS_MAX];
 	size_t used;
 
+	if (waits_for_choice_of_log(h, f)) {
+		snprintf(text, ERROR_MAX, "resolve the fault log-diverged first");
+		return text;
+	}
 	if (f->remedy) {
 		snprintf(text, ERROR_MAX, "%s", f->remedy);
 		return text;
 	}
 	if (follows_from_own_network(h, f))
 		at = "mend the network of this host first; the other hosts may be healthy";
-	if (waits_for_choice_of_log(h, f))
-		at = "resolve the fault log-diverged first";
 	if (!at)
 		return NULL;
 	for (*text = '\0'; *at; at++) {
