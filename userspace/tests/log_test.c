@@ -61,7 +61,7 @@ struct socket {
 /*
  * A simulated channel. @values holds the values that were submitted and are not decided yet.
  * @reported is the last instance that the channel has reported. A channel that reads has begun the
- * barriers up to @barriers, and ends when the group gets another @identity.
+ * barriers up to @barriers, and ends when the group gets another @identity or @boot.
  */
 struct paxosnl_channel {
 	struct node *node;
@@ -74,6 +74,7 @@ struct paxosnl_channel {
 	uint64_t reached;
 	uint64_t point;
 	uint8_t identity;
+	uint8_t boot;
 	bool watches;
 };
 
@@ -83,6 +84,8 @@ static uint64_t decided, trim, locked, closed, dumped;
 static int64_t ms;
 static int refusal;
 static uint8_t identity, policy;
+/* A restart raises @boot. A new journal also raises @incarnation. */
+static uint8_t boot, incarnation;
 static bool repeats, swaps, overruns;
 /* The module has channels that read. Each test runs with them and without. */
 static bool reads;
@@ -188,6 +191,8 @@ int __wrap_paxosnl_barrier_begin(struct paxosnl *nl, const char *group, uint64_t
 {
 	if (refusal == -ENOENT)
 		return refusal;
+	if (refusal == -EAGAIN)
+		return nl_error(nl, refusal, "the kernel has refused");
 	((struct socket *)nl)->cookie = cookie;
 	return 0;
 }
@@ -204,7 +209,7 @@ int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosn
 
 	*g = (struct paxosnl_group){
 		.node = 1, .has_identity = true, .identity = { identity },
-		.has_incarnation = true, .incarnation = { identity },
+		.has_incarnation = true, .incarnation = { identity, incarnation }, .boot = boot,
 		.prefix = prefix, .trim = trim,
 		.locked = MIN(locked, prefix), .closed = MIN(closed, prefix),
 		.log_size = 1 << 30, .trim_policy = policy,
@@ -278,6 +283,7 @@ int __wrap_paxosnl_channel_open_rights(struct paxosnl *nl, const char *name, uin
 		return reads ? refusal : -EINVAL;
 	__wrap_paxosnl_channel_open(nl, name, chp);
 	(*chp)->identity = identity;
+	(*chp)->boot = boot;
 	return 0;
 }
 
@@ -310,6 +316,7 @@ static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r
 {
 	r->prefix = ch->node->prefix;
 	r->trim = trim;
+	r->trim_hash = entries[trim].hash;
 	r->used = 0;
 	if (r->from <= trim)
 		return -ERANGE;
@@ -330,7 +337,8 @@ static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r
 
 static bool has_all_barriers(const struct paxosnl_channel *ch)
 {
-	return ch->barriers - MAX(ch->reached, ch->dropped) == PAXOS_CHANNEL_BARRIERS_MAX;
+	return refusal == -EAGAIN ||
+	       ch->barriers - MAX(ch->reached, ch->dropped) == PAXOS_CHANNEL_BARRIERS_MAX;
 }
 
 static int channel_turn(struct paxosnl_channel *ch, struct paxos_channel_turn *t)
@@ -356,7 +364,7 @@ int __wrap_paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request
 {
 	struct paxos_channel_barrier *b = call;
 
-	if (ch->identity != identity)
+	if (ch->identity != identity || ch->boot != boot)
 		return -ENODEV;
 	if (!ch->node->cut && !ch->node->deaf)
 		ch->node->prefix = decided;
@@ -1034,6 +1042,109 @@ static void state_from_another_log_is_refused(void)
 	save_and_trim(0, 3);
 	serve(1, saver, &(struct sum){ .instance = 3, .hash = 5 });
 	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == ESTALE);
+}
+
+/* Restart the nodes with a log that has other hashes from @instance on. */
+static void diverge(uint64_t instance, bool new_journal)
+{
+	boot++;
+	incarnation += new_journal;
+	for (; instance <= decided; instance++)
+		entries[instance].hash++;
+}
+
+static bool is_stale(int node)
+{
+	return paxosnl_log_sync(at(node)) == PAXOSNL_FAILED && errno == ESTALE;
+}
+
+static void running_application_notices_another_log(void)
+{
+	struct sum *a;
+	int new_journal;
+
+	for (new_journal = 0; new_journal <= 1; new_journal++) {
+		begin();
+		a = serve(1, loader, NULL);
+		append_each(0, "12");
+		check(!paxosnl_log_sync(at(1)));
+		append_each(0, "3");
+		diverge(2, new_journal);
+		check(is_stale(1) && a->total == 3);
+		check(strstr(paxosnl_log_error(at(1)), "instance 2 comes from another log"));
+	}
+}
+
+static void running_application_notices_a_shorter_log(void)
+{
+	begin();
+	serve(1, loader, NULL);
+	append_each(0, "12");
+	check(!paxosnl_log_sync(at(1)));
+	free((void *)entries[decided--].value);
+	diverge(2, false);
+	check(is_stale(1));
+}
+
+static void new_journal_with_the_same_log_disturbs_nothing(void)
+{
+	struct paxosnl_lock *lock;
+	struct sum *a;
+
+	begin();
+	a = serve(1, loader, NULL);
+	append_each(0, "12");
+	check(!paxosnl_lock_open(at(1), "x", TTL, &lock) && !paxosnl_lock_wait(lock, TTL));
+	check(!paxosnl_log_sync(at(1)));
+	diverge(decided + 1, true);
+	nodes[1].deaf = true;
+	nodes[1].prefix = 0;
+	pass(10, 2, 0);
+	check(!paxosnl_log_stalled(at(1)));
+	nodes[1].deaf = false;
+	append_each(0, "3");
+	check(!paxosnl_log_sync(at(1)) && a->total == 6 && a->applies == 3);
+	check(paxosnl_lock_state(lock) == PAXOSNL_LOCK_HELD);
+}
+
+static void lock_of_another_log_is_lost(void)
+{
+	struct paxosnl_lock *lock;
+
+	begin();
+	check(!paxosnl_lock_open(at(1), "x", TTL, &lock) && !paxosnl_lock_wait(lock, TTL));
+	entries[1].kind = PAXOS_KIND_NO_OP;
+	diverge(1, true);
+	paxosnl_log_sync(at(1));
+	pass(10, 2, 0);
+	check(paxosnl_lock_state(lock) != PAXOSNL_LOCK_HELD);
+}
+
+/* No value follows the application's state, which could therefore pass the trimmed entries. */
+static void unchecked_state_gives_way_to_a_snapshot(void)
+{
+	struct sum *a;
+
+	begin();
+	serve(0, saver, NULL);
+	a = serve(1, loader, NULL);
+	append_each(0, "12");
+	check(!paxosnl_log_sync(at(1)));
+	a->total = 100;
+	decide((struct paxosnl_entry){ .kind = PAXOS_KIND_NO_OP });
+	save_and_trim(0, decided);
+	diverge(decided + 1, true);
+	check(!paxosnl_log_sync(at(1)) && a->total == 3);
+}
+
+static void barrier_that_is_put_off_says_why(void)
+{
+	begin();
+	refusal = -EAGAIN;
+	check(paxosnl_log_sync(at(0)) == PAXOSNL_NOT_KNOWN && errno == ETIMEDOUT);
+	check(!strstr(paxosnl_log_error(at(0)), "no leader"));
+	/* The library takes the text of a channel from a field that the simulated one lacks. */
+	check(reads || strstr(paxosnl_log_error(at(0)), "the kernel has refused"));
 }
 
 static void wrong_service_is_refused(void)
@@ -2182,6 +2293,12 @@ static void run_all(void)
 	run(service_resumes_while_the_log_reaches_back);
 	run(service_ahead_of_its_node_waits);
 	run(state_from_another_log_is_refused);
+	run(running_application_notices_another_log);
+	run(running_application_notices_a_shorter_log);
+	run(new_journal_with_the_same_log_disturbs_nothing);
+	run(lock_of_another_log_is_lost);
+	run(unchecked_state_gives_way_to_a_snapshot);
+	run(barrier_that_is_put_off_says_why);
 	run(wrong_service_is_refused);
 	run(failed_save_tells_a_full_disk_from_the_application);
 	run(service_saves_again_after_a_failure);

@@ -37,6 +37,7 @@
  * @begun: the kernel has the barrier
  * @begin_at: time at which the handle next tries to give the barrier to the kernel
  * @dropped: the kernel has had the barrier before
+ * @repeated: it has been begun again, because its instance was below the application's state
  * @reached: the kernel has reported @instance
  * @instance: the application must apply the log up to this instance
  * @done: gets the result
@@ -49,6 +50,7 @@ struct log_barrier {
 	bool begun;
 	uint64_t begin_at;
 	bool dropped;
+	bool repeated;
 	bool reached;
 	uint64_t instance;
 	paxosnl_done_cb done;
@@ -328,6 +330,9 @@ static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 	else
 		rc = paxosnl_barrier_begin(log->nl, log->group, b->cookie);
 	b->begun = !rc;
+	log->deferred.status = PAXOSNL_OK;
+	if (rc == -EAGAIN && (log->nl->watch || !nl_mode(log->nl)->served))
+		failure_of(&log->deferred, log->nl, rc);
 	/* A barrier that has begun waits out a restart of its group. */
 	if (b->dropped && (rc == -ENOENT || rc == -ENOMEDIUM))
 		rc = -EAGAIN;
@@ -354,6 +359,24 @@ static void log_drop_barrier(struct paxosnl_log *log, struct log_barrier *b)
 }
 
 /*
+ * A state that is beyond a barrier is from another log, but only if the state is the older of the
+ * two. A running application may have applied entries since the barrier began.
+ */
+static void log_doubt_state(struct paxosnl_log *log, struct log_barrier *b)
+{
+	struct reader *r = log->reader;
+
+	if (b->repeated || reader_is_ahead(r)) {
+		if (reader_doubt(r, b->instance))
+			log->look_at = 0;
+	} else if (b->instance < reader_position(r)) {
+		b->repeated = true;
+		b->begun = false;
+		b->reached = false;
+	}
+}
+
+/*
  * Returns true if the barrier has a result. The result is then in @receipt. If the kernel refuses
  * the barrier, the error text is stored in @refusal.
  */
@@ -364,9 +387,8 @@ static bool log_barrier_result(struct paxosnl_log *log, struct log_barrier *b,
 	const struct failure *stuck = rc ? failure_of(refusal, log->nl, rc) : &log->stuck;
 
 	*receipt = (struct paxosnl_receipt){ .instance = b->instance, .why = "" };
-	if (b->reached && log->reader && reader_is_ahead(log->reader)) {
-		if (reader_doubt(log->reader, b->instance))
-			log->look_at = 0;
+	if (b->reached && log->reader && reader_is_unchecked(log->reader)) {
+		log_doubt_state(log, b);
 	} else if (b->reached && !stuck->status && !log->values.held &&
 		   (!log->reader || reader_instance(log->reader) >= b->instance)) {
 		return true;
@@ -378,7 +400,9 @@ static bool log_barrier_result(struct paxosnl_log *log, struct log_barrier *b,
 		return false;
 	receipt->status = PAXOSNL_NOT_KNOWN;
 	receipt->error = ETIMEDOUT;
-	if (!stuck->status)
+	if (!stuck->status && !b->begun && log->deferred.status)
+		receipt->why = log->deferred.why;
+	else if (!stuck->status)
 		receipt->why = b->reached ? "the application has not caught up in time" :
 					    "no leader confirmed the barrier in time";
 	return true;
@@ -1113,7 +1137,7 @@ uint64_t paxosnl_log_instance(const struct paxosnl_log *log)
 {
 	const struct reader *r = log->reader;
 
-	return r ? MAX(reader_instance(r), r->service.instance) : 0;
+	return r ? reader_position(r) : 0;
 }
 
 uint64_t paxosnl_log_hash(const struct paxosnl_log *log)

@@ -66,6 +66,7 @@ STAILQ_HEAD(command_list, command);
  * @report: see report.c; NULL = the program has reported nothing
  * @report_at: time of its next step
  * @barriers: list of the barriers that have no result yet
+ * @deferred: why the kernel has put off the last attempt to begin one
  * @watches: the handle keeps @view up to date
  * @view: the claims of all locks in the group
  * @blind: why @view could not be brought up to date
@@ -112,6 +113,7 @@ struct paxosnl_log {
 	struct report *report;
 	uint64_t report_at;
 	struct log_barrier *barriers;
+	struct failure deferred;
 	bool watches;
 	struct view view;
 	struct failure blind;

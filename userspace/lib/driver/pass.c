@@ -20,14 +20,9 @@ static bool pass_may_start_empty(struct reader *r)
 	       !registry_read(r->st.nl, r->st.name, &registry) && !registry.seeded;
 }
 
-static uint64_t pass_from(const struct reader *r)
-{
-	return MAX(reader_instance(r), r->service.instance);
-}
-
 static bool pass_to(struct reader *r, struct snapshot *s)
 {
-	const uint64_t at = pass_from(r);
+	const uint64_t at = reader_position(r);
 	struct paxosnl_sessions *t;
 	bool passes;
 
@@ -52,20 +47,21 @@ static bool pass_is_own(struct reader *r, struct snapshot *s)
 {
 	struct label label;
 
-	return pass_from(r) && snapshot_read_label(s, &label) > 0 &&
+	return reader_position(r) && snapshot_read_label(s, &label) > 0 &&
 	       label_equal(&label, &r->label);
 }
 
 /*
  * Returns true if the reader has passed the trim point. A service that resumes cannot check the
  * running hash of a trimmed instance. Unless lineage_check() has vouched for its state, only its
- * own file "durable" does.
+ * own file "durable" does. Logs that have diverged have one lineage, so a state in the snapshot is
+ * safer than one whose hash is unchecked.
  */
 bool reader_pass(struct reader *r)
 {
 	const bool unchecked = reader_is_ahead(r) && !lineage_is_known(r);
-	const uint64_t at = pass_from(r);
-	bool found, own, state, passed;
+	const uint64_t at = reader_position(r);
+	bool found, own, state, trusts, passed;
 	struct snapshot s;
 
 	if (at >= r->st.group.trim || lineage_kept(&r->lineage.log, at) < at)
@@ -73,7 +69,8 @@ bool reader_pass(struct reader *r)
 	found = !store_find_newest(&r->st, &s);
 	own = pass_is_own(r, &s);
 	state = s.has_state;
-	passed = (unchecked ? s.durable && own : found && (!state || own)) && pass_to(r, &s);
+	trusts = !state || (own && !reader_is_unchecked(r));
+	passed = (unchecked ? s.durable && own : found && trusts) && pass_to(r, &s);
 	if (passed && state)
 		r->saved = s.instance;
 	/* Durable positions leave the last snapshot behind. */

@@ -122,28 +122,64 @@ void reader_close(struct reader *r)
 }
 
 /*
- * Check that the group still has the log from which @t was fed. A new identity alone does not prove
- * that the log was replaced, because a recovery at this node changes the identity but keeps the
- * log. So fail only if the node's incarnation has changed, too.
+ * A node that restarts may lack decided entries, and then learn those of a log that has diverged.
+ * So compare the running hash once the node has @instance again. If that is trimmed, only the load
+ * of a snapshot ends the doubt.
  */
-static int origin_check(struct origin *o, struct paxosnl *nl, const struct paxosnl_group *g,
-			const struct paxosnl_sessions *t)
+static int origin_check_hash(struct origin *o, struct paxosnl *nl, const char *name,
+			     const struct paxosnl_group *g, uint64_t instance, uint64_t hash)
 {
+	uint64_t found;
+	int rc;
+
+	o->unchecked &= instance && hash;
+	if (!o->unchecked || instance > g->prefix || instance < g->trim)
+		return 0;
+	rc = watch_hash(nl, name, instance, &found);
+	if (rc)
+		return rc;
+	if (found && found != hash)
+		return nl_errorf(nl, -ESTALE, "the state of instance %" PRIu64
+				 " comes from another log: the node has restarted with other values",
+				 instance);
+	o->unchecked = false;
+	return 0;
+}
+
+/*
+ * Check that the group still has the log from which @t was fed. @hash is the running hash at the
+ * instance of @t, 0 = not known. A new identity alone does not prove that the log was replaced,
+ * because a recovery at this node changes the identity but keeps the log.
+ */
+static int origin_check(struct origin *o, struct paxosnl *nl, const char *name,
+			const struct paxosnl_group *g, const struct paxosnl_sessions *t,
+			uint64_t hash)
+{
+	const bool is_new = memcmp(o->incarnation, g->incarnation, sizeof(o->incarnation));
+	const uint64_t instance = paxosnl_sessions_next(t) - 1;
+
 	if (!g->has_identity)
 		return nl_error(nl, -ENODATA, "the node has not joined its group yet");
-	if (paxosnl_sessions_next(t) > 1 && memcmp(o->identity, g->identity, sizeof(o->identity)) &&
-	    memcmp(o->incarnation, g->incarnation, sizeof(o->incarnation)))
+	if (instance && is_new && memcmp(o->identity, g->identity, sizeof(o->identity)))
 		return nl_error(nl, -ESTALE, "another group has this name now");
+	o->unchecked |= is_new || o->boot != g->boot || o->watches != nl->watches;
 	memcpy(o->identity, g->identity, sizeof(o->identity));
 	memcpy(o->incarnation, g->incarnation, sizeof(o->incarnation));
-	return 0;
+	o->boot = g->boot;
+	o->watches = nl->watches;
+	return origin_check_hash(o, nl, name, g, instance, hash);
 }
 
 static int reader_look(struct reader *r)
 {
-	return r->broken ? : store_update(&r->st) ? :
-	       origin_check(&r->origin, r->st.nl, &r->st.group, r->sessions) ? :
-	       lineage_learn(r) ? : lineage_check(r);
+	int rc = r->broken ? : store_update(&r->st);
+
+	if (rc)
+		return rc;
+	rc = origin_check(&r->origin, r->st.nl, r->st.name, &r->st.group, r->sessions, r->hash);
+	if (rc == -ESTALE && r->origin.unchecked)
+		r->broken = rc;
+	return rc ? : lineage_learn(r) ? : lineage_check(r);
 }
 
 /*
@@ -191,20 +227,20 @@ static int reader_note_hash(struct reader *r, uint64_t instance, uint64_t hash)
 /* @latest is the instance of a barrier. Returns true if the next step will fail because of it. */
 bool reader_doubt(struct reader *r, uint64_t latest)
 {
-	if (r->doubted || latest >= r->service.instance)
+	if (r->doubted || latest >= reader_position(r))
 		return false;
 	r->doubted = true;
 	return true;
 }
 
-/* The reader has read this node's whole log, and the state of its service is further still. */
+/* The reader has read this node's whole log, and the application's state is further still. */
 static int reader_await_log(struct reader *r)
 {
 	const int rc = nl_errorf(r->st.nl, r->doubted ? -ESTALE : -ENODATA,
 				 "the state is of instance %" PRIu64 ", but %s only up to %" PRIu64,
-				 r->service.instance,
+				 reader_position(r),
 				 r->doubted ? "the group has decided" : "the node has the log",
-				 reader_instance(r));
+				 MIN(reader_instance(r), r->st.group.prefix));
 
 	r->broken = r->doubted ? rc : 0;
 	return rc;
@@ -700,7 +736,7 @@ int reader_step(struct reader *r)
 		return reader_look(r) ? : reader_load(r) ? : 1;
 	if (rc || reader_instance(r) < r->target)
 		return rc ? : 1;
-	if (reader_is_ahead(r))
+	if (reader_is_ahead(r) || (r->origin.unchecked && r->doubted))
 		return reader_instance(r) < g->prefix ? 1 : reader_await_log(r);
 	/* A reader that has seen the empty log must not skip the first values. */
 	if (!r->app.from && g->trim_policy == PAXOS_TRIM_AUTO && !g->needs_snapshot)
@@ -751,7 +787,7 @@ int view_step(struct view *v, struct paxosnl *nl, const char *group)
 	if (!v->sessions && paxosnl_sessions_open(&v->sessions, 1))
 		return nl_error(nl, -ENOMEM, NULL);
 	rc = watch_group(nl, group, &v->group) ? :
-	     origin_check(&v->origin, nl, g, v->sessions);
+	     origin_check(&v->origin, nl, group, g, v->sessions, sessions_hash(v->sessions));
 	if (rc == -ESTALE) {
 		sessions_reset(v->sessions, 0, 0);
 		v->upto = 0;

@@ -21,10 +21,16 @@
  * struct origin - identifies the log that a reader or a view has read
  * @identity: identity of the group at the last read
  * @incarnation: incarnation of the node at the last read
+ * @boot: its boot at the last read, 0 = not known
+ * @watches: &paxosnl.watches at the last read
+ * @unchecked: the node may have restarted, and its log has not shown the reader's hash since then
  */
 struct origin {
 	uint8_t identity[16];
 	uint8_t incarnation[16];
+	uint32_t boot;
+	unsigned int watches;
+	bool unchecked;
 };
 
 /**
@@ -83,7 +89,7 @@ struct lineage {
  * @deliver: if set, this gets the values in place of the application, and passes them on
  * @deliver_data: passed to @deliver
  * @hash: running hash at the instance of @sessions, 0 = not known
- * @doubted: a barrier has shown that the group has not decided the instance of @service
+ * @doubted: a barrier has shown that the group has not decided the instance of the state
  * @saver: the save that runs in the background, NULL = none
  * @saving: see store_begin_saving(); valid while @saver is set
  * @flushed: the durable position of @service
@@ -227,6 +233,18 @@ static inline uint64_t reader_reserve(const struct reader *r, uint64_t size)
 static inline bool reader_is_ahead(const struct reader *r)
 {
 	return reader_instance(r) < r->service.instance;
+}
+
+/* Get the instance up to which the application's state includes the log. */
+static inline uint64_t reader_position(const struct reader *r)
+{
+	return reader_is_ahead(r) ? r->service.instance : reader_instance(r);
+}
+
+/* Does the log have yet to show that it leads to the application's state? */
+static inline bool reader_is_unchecked(const struct reader *r)
+{
+	return reader_is_ahead(r) || r->origin.unchecked;
 }
 
 int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,

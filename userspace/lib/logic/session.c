@@ -57,6 +57,7 @@ struct session {
  * @count: number of sessions
  * @keep: upper limit for &session.size, a power of two
  * @next: 1 more than the instance of the last entry that was read; 1 = no entry was read
+ * @hash: running hash of that entry, 0 = the table has read none since it was reset or loaded
  * @horizon: a value can begin a session only if its sequence is above this number
  * @claims: the claims for locks; they are kept here because only this table knows whether a lock
  *	request is applied
@@ -70,6 +71,7 @@ struct paxosnl_sessions {
 	size_t count;
 	size_t keep;
 	uint64_t next;
+	uint64_t hash;
 	uint64_t horizon;
 	struct claims claims;
 	struct topics topics;
@@ -399,6 +401,11 @@ void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t hori
 	};
 }
 
+uint64_t sessions_hash(const struct paxosnl_sessions *t)
+{
+	return t->hash;
+}
+
 struct topics *sessions_topics(const struct paxosnl_sessions *t)
 {
 	return (struct topics *)&t->topics;
@@ -556,9 +563,11 @@ int paxosnl_sessions_feed(struct paxosnl_sessions *t,
 				   entry->instance, entry->kind);
 		break;
 	}
-	if (!rc)
-		t->next = entry->instance + 1;
-	return rc;
+	if (rc)
+		return rc;
+	t->next = entry->instance + 1;
+	t->hash = entry->hash;
+	return 0;
 }
 
 int paxosnl_sessions_get(struct paxosnl_sessions *t, uint64_t client,

@@ -31,6 +31,7 @@ struct topics *sessions_topics(const struct paxosnl_sessions *t);
 struct registry *sessions_registry(const struct paxosnl_sessions *t);
 bool sessions_would_apply(const struct paxosnl_sessions *t, const struct paxosnl_entry *entry);
 void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t horizon);
+uint64_t sessions_hash(const struct paxosnl_sessions *t);
 uint64_t sessions_horizon(const struct paxosnl_sessions *t);
 int sessions_put(struct paxosnl_sessions *t, const struct paxosnl_session *session);
 int sessions_copy(const struct paxosnl_sessions *t, struct paxosnl_sessions **copy);

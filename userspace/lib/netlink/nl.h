@@ -131,6 +131,7 @@ struct paxosnl {
 	uint32_t round_trip;		/* likewise, in ms */
 	struct watch *watch;		/* see watch.h, NULL = none */
 	uint64_t watch_at;		/* earliest time of the next attempt to open one */
+	unsigned int watches;		/* opened so far; a restart of the group ends a watch */
 	struct paxosnl_channel *source;	/* without a socket: NULL after its group has ended */
 	struct access *access;		/* of MODE_SERVICE, see access.h */
 	uint32_t lock_patience;		/* ms that store_lock() waits at most, 0 = no limit */

@@ -69,6 +69,7 @@ int watch_open(struct paxosnl *nl, const char *name, uint32_t id)
 		paxosnl_channel_close(channel);
 		return nl_error(nl, -ENOMEM, NULL);
 	}
+	nl->watches++;
 	nl->watch->channel = channel;
 	nl->watch->name = name;
 	nl->watch->known = (struct paxosnl_group){ .id = id, .name = name };
@@ -294,6 +295,7 @@ static int watch_learn(struct paxosnl *nl, uint32_t lineage, struct paxosnl_grou
 		return rc;
 	w->lineage = lineage;
 	w->known.id = g->id;
+	w->known.boot = g->boot;
 	w->known.has_incarnation = g->has_incarnation;
 	memcpy(w->known.identity, g->identity, sizeof(g->identity));
 	memcpy(w->known.incarnation, g->incarnation, sizeof(g->incarnation));
@@ -319,7 +321,7 @@ void watch_describe(struct paxosnl_group *g, const struct paxosnl_group *known,
 }
 
 /*
- * Like paxosnl_group_get(). But only id, name, identity, incarnation and the fields of
+ * Like paxosnl_group_get(). But only id, name, identity, incarnation, boot and the fields of
  * struct paxos_channel_status are valid. A handle that goes through the service gets aliases for
  * identity and incarnation, and one that was made from a descriptor gets zeros.
  */
@@ -347,26 +349,50 @@ static struct paxos_channel_read watch_read_from(const struct watch *w, uint64_t
 	};
 }
 
+static int watch_read_hash(struct paxosnl *nl, uint64_t instance, uint64_t *hash)
+{
+	const struct paxos_channel_entry *e = (const void *)nl->watch->entries;
+	struct paxos_channel_read r = watch_read_from(nl->watch, instance);
+	const int rc = watch_call(nl, PAXOS_CHANNEL_READ, &r.call);
+
+	if (rc == -ERANGE && r.trim == instance)
+		*hash = r.trim_hash;
+	else if (!rc && r.n_entries && e->instance == instance)
+		*hash = e->hash;
+	return rc == -ERANGE ? 0 : rc;
+}
+
+static int watch_hash_cb(const struct paxosnl_entry *entry, void *data)
+{
+	struct paxosnl_entry *wanted = data;
+
+	if (entry->instance == wanted->instance)
+		wanted->hash = entry->hash;
+	return 0;
+}
+
+/* Get the running hash at @instance. *@hash becomes 0 if the log does not include the instance. */
+int watch_hash(struct paxosnl *nl, const char *name, uint64_t instance, uint64_t *hash)
+{
+	struct paxosnl_entry wanted = { .instance = instance };
+	const int rc = watch_of(nl, name) ? watch_read_hash(nl, instance, &wanted.hash) :
+		       paxosnl_entry_dump(nl, name, instance, instance, watch_hash_cb, &wanted);
+
+	*hash = wanted.hash;
+	return rc;
+}
+
 /*
  * Check that the log has this running hash at @instance. Returns -ESTALE if not, and also if the
  * log does not include the instance.
  */
 int watch_check_hash(struct paxosnl *nl, uint64_t instance, uint64_t hash)
 {
-	const struct paxos_channel_entry *e;
-	struct paxos_channel_read r;
-	int rc;
+	uint64_t found = 0;
+	const int rc = nl->watch ? watch_read_hash(nl, instance, &found) : nl_need_socket(nl);
 
-	if (!nl->watch)
-		return nl_need_socket(nl);
-	e = (const void *)nl->watch->entries;
-	r = watch_read_from(nl->watch, instance);
-	rc = watch_call(nl, PAXOS_CHANNEL_READ, &r.call);
-	if (rc && rc != -ERANGE)
+	if (rc || !nl->watch || (found && found == hash))
 		return rc;
-	if (rc ? r.trim == instance && r.trim_hash == hash :
-		 r.n_entries && e->instance == instance && e->hash == hash)
-		return 0;
 	return nl_error(nl, -ESTALE, "the snapshot does not fit this node's log");
 }
 
