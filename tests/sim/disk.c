@@ -350,8 +350,9 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 			sim_fail(sim, "disk: node %u takes damage for a torn tail", node->id);
 		/* Unlike harm, rot does not spare a quorum. */
 		sim->plan.doom |= !d->harmed;
-		if (!is_witnessed(sim, node))
+		if (!is_witnessed(sim, node) && !sim->plan.forget)
 			return false;
+		sim->forgot |= sim->plan.forget;
 		node->old = true;
 	}
 	show_batches(sim, d, cut || node->old);

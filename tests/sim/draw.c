@@ -150,6 +150,30 @@ static void fit_fast(struct sim_plan *plan, const struct sim_order *order)
 	}
 }
 
+/* The logs diverge only if the group decides values between the faults. See forget.c. */
+static void fit_forget(struct sim_plan *plan, const struct sim_order *order)
+{
+	static const enum sim_knob absent[] = {
+		KNOB_clients, KNOB_rangers, KNOB_rogues, KNOB_renew, KNOB_remains, KNOB_flip,
+	};
+	struct rng rng = rng_named(~order->seed, STREAM_PLAN, "forget");
+	enum sim_knob k;
+	size_t i;
+
+	for (k = 0; k < SIM_KNOB_COUNT; k++)
+		if (plan_is_fault(k) && k != KNOB_trim)
+			prefer(plan, order, k, rng_chance(&rng, 300) ? plan_value(plan, k) / 2 : 0);
+	for (i = 0; i < sizeof(absent) / sizeof(*absent); i++)
+		prefer(plan, order, absent[i], 0);
+	prefer(plan, order, KNOB_nodes, plan->nodes < 3 ? 3 : plan->nodes);
+	prefer(plan, order, KNOB_candidates, 1);
+	prefer(plan, order, KNOB_submitters, rng_between(&rng, 2, 5));
+	prefer(plan, order, KNOB_delay, draw_scale(&rng, 50, 5000));
+	prefer(plan, order, KNOB_end, rng_between(&rng, 2000, 8000));
+	if (!order->given[KNOB_disk] || !plan->disk)
+		plan->disk = draw_scale(&rng, 50, 5000);
+}
+
 static void fit_lie(struct sim_plan *plan, const struct sim_order *order)
 {
 	struct sim_plan wanted;
@@ -171,6 +195,8 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 
 	if (plan->fast)
 		fit_fast(plan, order);
+	if (plan->forget)
+		fit_forget(plan, order);
 	if (plan->lie)
 		fit_lie(plan, order);
 	if (plan->encrypt)

@@ -209,6 +209,8 @@ void fault_tick(struct sim *sim)
 	}
 	sim->ticks++;
 	links_tick(sim);
+	if (sim->plan.forget)
+		forget_tick(sim);
 	pause_node(sim);
 	crashes(sim);
 	if (fault_chance(sim, KNOB_kill, &rng) && sim->n_clients) {
@@ -229,6 +231,8 @@ void fault_start(struct sim *sim)
 {
 	if (sim->plan.lie)
 		lie_start(sim);
+	if (sim->plan.forget)
+		forget_start(sim);
 	queue_push(sim, (struct sim_event){ .at = sim->now + TICK, .type = SIM_FAULT });
 }
 

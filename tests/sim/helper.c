@@ -4,7 +4,6 @@
  * base. A transfer takes time. So when the base arrives, the node may already have decided more
  * instances, restarted, or joined another group.
  */
-#include "lie.h"
 #include "replica/catchup.h"
 #include "sim.h"
 
@@ -36,7 +35,7 @@ static void helper_install(struct sim *sim, struct sim_node *node)
 		 (unsigned long long)ev.base.number, ev.why ? ev.why : "done");
 	if (ev.error == -EAGAIN)
 		return;
-	if (ev.error != expected && !lie_breaks_safety(sim))
+	if (ev.error != expected && !sim_is_unsafe(sim))
 		sim_fail(sim, "order: node %u answers a snapshot with %d instead of %d", node->id,
 			 ev.error, expected);
 	node->base.instance = 0;
@@ -44,7 +43,7 @@ static void helper_install(struct sim *sim, struct sim_node *node)
 
 /*
  * As long as the fault "trim" is active, a helper also fetches and installs snapshots that its node
- * does not need.
+ * does not need. It does not in runs whose logs may diverge, where that would hide a difference.
  */
 void helper_tick(struct sim *sim, struct sim_node *node)
 {
@@ -54,7 +53,7 @@ void helper_tick(struct sim *sim, struct sim_node *node)
 		if (sim->calm || rng_chance(&node->helper, 300))
 			helper_install(sim, node);
 	} else if (paxos_catchup_needs_snapshot(&node->core) ||
-		   rng_chance(&node->helper, (uint32_t)sim->plan.trim)) {
+		   (!sim->plan.forget && rng_chance(&node->helper, (uint32_t)sim->plan.trim))) {
 		helper_fetch(sim, node, &sim->node[rng_below(&node->helper, sim->n_nodes)]);
 	}
 }

@@ -143,7 +143,8 @@ struct story;
 	X(worst, 0, 60000000, FIXED, 0, 0, "latency: target for the worst request in us; 0: none") \
 	X(rot, 0, 1000, FAULT, 1, 60, "blocks of a running disk go bad, per mille of ticks") \
 	X(misdirect, 0, 1000, FAULT, 1, 10, "disk writes that hit other blocks, per mille") \
-	X(scrub, 0, 1000, FAULT, 1, 100, "the nodes scrub their journals, per mille of ticks")
+	X(scrub, 0, 1000, FAULT, 1, 100, "the nodes scrub their journals, per mille of ticks") \
+	X(forget, 0, 1, FIXED, 0, 0, "1: disks lose flushed writes; fits other knobs to that")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 
 #include "latency/latency.h"
-#include "lie.h"
 #include "sim.h"
 
 struct sim_reader {
@@ -106,7 +105,7 @@ void reader_barriers(struct sim *sim, struct sim_node *node, struct paxos_barrie
 			sim_note(sim, "reader %llu at node %u reads up to %llu",
 				 (unsigned long long)r->id, node->id,
 				 (unsigned long long)b->point);
-			if (!lie_breaks_safety(sim))
+			if (!sim_is_unsafe(sim))
 				seen_point(sim, node, number_of(sim, r), b->point);
 		} else if (b->done) {
 			sim_fail(sim, "barrier: node %u ends a barrier that was not waiting",

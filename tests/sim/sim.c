@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "latency/latency.h"
+#include "lie.h"
 #include "member/bootstrap.h"
 #include "sim.h"
 
@@ -226,6 +227,12 @@ static void handle(struct sim *sim, struct sim_event *ev)
 	}
 }
 
+/* Has a fault struck that Paxos cannot survive safely? */
+bool sim_is_unsafe(const struct sim *sim)
+{
+	return sim->forgot || lie_breaks_safety(sim);
+}
+
 /*
  * Is the group unable to decide any more values? This happens if too few voters have kept their
  * memory, or if no intact copy is left of a value that may have been chosen. In such a run the
@@ -235,7 +242,7 @@ bool sim_is_stuck(const struct sim *sim)
 {
 	uint32_t i, voting = 0;
 
-	if (sim->lost)
+	if (sim->lost || sim->forgot)
 		return true;
 	for (i = 0; i < sim->n_nodes; i++) {
 		/*

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "check.h"
-#include "lie.h"
 
 /*
  * Only the first checker that fails is reported. So the order matters: checkers that find the cause
@@ -31,25 +30,28 @@ static const struct checker *const checkers[] = {
 	&checker_hash,
 	&checker_features,
 	&checker_linearizable,
+	&checker_divergence,
 	&checker_liveness,
 };
 
 /*
- * A failure ends the run, so no further checker is called. After a lie that Paxos cannot survive
- * safely, only the last checker is left.
+ * A failure ends the run, so no further checker is called. After a fault that Paxos cannot survive
+ * safely, only the last two checkers are left.
  */
 #define for_each_checker(sim, i)							\
-	for ((i) = lie_breaks_safety(sim) ? ARRAY_SIZE(checkers) - 1 : 0;		\
+	for ((i) = sim_is_unsafe(sim) ? ARRAY_SIZE(checkers) - 2 : 0;			\
 	     (i) < ARRAY_SIZE(checkers) && !(sim)->failed; (i)++)
 
 void check_start(struct sim *sim)
 {
 	history_start(sim);
 	seen_start(sim);
+	divergence_start(sim);
 }
 
 void check_free(struct sim *sim)
 {
+	divergence_free(sim);
 	seen_free(sim);
 	history_free(sim);
 }
@@ -60,7 +62,7 @@ void check_begin(struct sim *sim, struct sim_node *node, const struct paxos_even
 	size_t i;
 
 	history_begin(sim, node);
-	if (ev->type != PAXOS_EVENT_MESSAGE || lie_breaks_safety(sim))
+	if (ev->type != PAXOS_EVENT_MESSAGE || sim_is_unsafe(sim))
 		return;
 	for_each_checker(sim, i)
 		if (checkers[i]->receive)

@@ -39,6 +39,7 @@ extern const struct checker checker_ballot;
 extern const struct checker checker_barrier;
 extern const struct checker checker_binding;
 extern const struct checker checker_digest;
+extern const struct checker checker_divergence;
 extern const struct checker checker_durable;
 extern const struct checker checker_fast;
 extern const struct checker checker_features;
@@ -55,6 +56,10 @@ extern const struct checker checker_trim;
 extern const struct checker checker_validity;
 extern const struct checker checker_voter;
 extern const struct checker checker_window;
+
+/* divergence.c */
+void divergence_start(struct sim *sim);
+void divergence_free(struct sim *sim);
 
 /* quorum.c */
 uint64_t quorum_votes(const struct instance *in, uint8_t node, uint64_t ballot);
