@@ -135,17 +135,20 @@ static uint64_t bytes_in_use(MDB_env *env)
 /* If the file system tells no size, only the map limits the file. */
 uint64_t env_room(MDB_txn *txn, MDB_dbi dbi)
 {
-	uint64_t most = MAP_SIZE;
+	uint64_t most = MAP_SIZE, size = MAP_SIZE;
 	MDB_stat tree = { 0 };
 	struct statvfs fs;
 	struct stat st;
 	int fd;
 
-	if (!mdb_env_get_fd(mdb_txn_env(txn), &fd) && !fstat(fd, &st) && !fstatvfs(fd, &fs) &&
-	    fs.f_blocks)
-		most = MIN(most, (uint64_t)st.st_size + (uint64_t)fs.f_bavail * fs.f_frsize);
+	if (!mdb_env_get_fd(mdb_txn_env(txn), &fd) && !fstat(fd, &st)) {
+		size = (uint64_t)st.st_size;
+		if (!fstatvfs(fd, &fs) && fs.f_blocks)
+			most = MIN(most, size + (uint64_t)fs.f_bavail * fs.f_frsize);
+	}
 	mdb_stat(txn, dbi, &tree);
-	return most - MIN(most, tree_bytes(&tree));
+	/* A damaged count of pages must not look like a full disk, which would stop the scrubs. */
+	return most - MIN(most, MIN(tree_bytes(&tree), size));
 }
 
 /* The copy must not take the room that the commits need. */
