@@ -148,7 +148,7 @@ mixed_begin_scrubs() {
 		[ "$i" = "$node" ] || paxosctl -n "n$i" group set g1 scrub off || return
 	done
 	rm -f /tmp/scrubs.end
-	mixed_ask_scrubs | joined_host "$node" paxosctl -n "n$node" log append g1 topic kv &
+	mixed_ask_scrubs | joined_host "$node" paxosctl -n "n$node" log append g1 topic kv - &
 } >&2
 
 mixed_scenes_run() {
