@@ -44,7 +44,7 @@ static const struct {
 		"compare the servers with \"etcdctl endpoint hashkv --cluster\"; if one differs from a majority that agrees, stop that server, move its store.mdb and its node's file \"snapshot\" away, and start it; then run \"etcdctl alarm disarm\""
 	},
 	[DAMAGED] = { PAXOSNL_HEALTH_FAULT, "has a damaged store.mdb in ",
-		"do not restart the server: it repairs the file when another server's copy has passed a scrub; if this lasts, start the other servers, or see admin/etcd.rst#a-damaged-store"
+		"wait: the server repairs the file when another server's copy has passed a scrub; if no other server runs, start one; if all are damaged, do not restart them before you have read admin/etcd.rst#a-damaged-store"
 	},
 	[REBUILDING] = { PAXOSNL_HEALTH_FAULT,
 		"does not serve until an intact copy has replaced the damaged store.mdb in ",

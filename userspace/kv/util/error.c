@@ -84,7 +84,7 @@ static const struct {
 	},
 	[ERR_REPLACED] = { CODE_UNAVAILABLE, "paxos-kv: the store is being replaced" },
 	[ERR_DAMAGED] = { CODE_UNAVAILABLE,
-		"paxos-kv: the answer needs a record that is damaged on this server's disk"
+		"paxos-kv: the answer needs a record that is damaged on this server's disk; a write takes effect all the same"
 	},
 	[ERR_OUTVOTED] = { CODE_UNAVAILABLE,
 		"paxos-kv: this server's store differs from that of the majority"

@@ -171,7 +171,7 @@ static const struct {
 		"wait while the service gets another; that needs the application on this host and on one with a sound state; if there is no such host, restore a backup; if the application is to stay down here, delete %d/rejected",
 	},
 	[IS_QUARANTINED] = { "state-quarantined",
-		"make sure that another host has a sound state, then stop the application here, move its files away, and start it",
+		"follow the application's own remedy, if health shows one; otherwise make sure that another host has a sound state, then stop the application here, move its files away, and start it",
 	},
 	[IS_STATE_ALONE] = { "state-alone" },
 	[IS_NO_COPY] = { "no-copy", "start the application on this host" },
