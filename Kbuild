@@ -122,6 +122,7 @@ paxos-kernel := \
 	kmod/group/wipe.o \
 	kmod/input/journal_work.o \
 	kmod/input/receive.o \
+	kmod/input/scrub_work.o \
 	kmod/input/tick.o \
 	kmod/main.o \
 	kmod/netlink/ballot.o \

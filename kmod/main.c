@@ -18,6 +18,7 @@
 #include "group/thread.h"
 #include "group/universal.h"
 #include "group/wipe.h"
+#include "input/scrub_work.h"
 #include "input/tick.h"
 #include "netlink/family.h"
 #include "output/disk.h"
@@ -102,9 +103,12 @@ static int __init paxos_init(void)
 	err = paxos_disk_init();
 	if (err)
 		goto thread;
-	err = paxos_quota_init();
+	err = paxos_scrubber_init();
 	if (err)
 		goto disk;
+	err = paxos_quota_init();
+	if (err)
+		goto scrubber;
 	paxos_universal_init();
 	/* The members must know that this node can encrypt before one of them begins to. */
 	paxos_cipher_load();
@@ -133,6 +137,8 @@ quota:
 	paxos_cipher_uninit();
 	paxos_universal_uninit();
 	paxos_quota_uninit();
+scrubber:
+	paxos_scrubber_uninit();
 disk:
 	paxos_disk_uninit();
 thread:
@@ -157,6 +163,7 @@ static void __exit paxos_exit(void)
 	paxos_cipher_uninit();
 	paxos_universal_uninit();
 	paxos_quota_uninit();
+	paxos_scrubber_uninit();
 	paxos_disk_uninit();
 	paxos_thread_uninit();
 	paxos_run_uninit();

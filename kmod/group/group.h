@@ -44,6 +44,28 @@ struct paxos_scrub {
 };
 
 /**
+ * struct paxos_journal_health - what the start and the scrubs have found in the journal
+ * @done: bytes that the running scrub has checked
+ * @total: bytes that it has to check, 0 = none runs
+ * @served: &paxos_scrub.request when the last scrub that has ended began
+ * @found: repairs that this scrub has caused
+ * @error: positive errno with which it has ended, or 0
+ * @completed: wall-clock time in ms when the whole journal was last read, 0 = never
+ * @unreadable: reads of blocks that no batch needs, and that have failed then
+ * @repairs: repairs since the group was added, including that of its start
+ */
+struct paxos_journal_health {
+	u64 done;
+	u64 total;
+	u64 served;
+	u32 found;
+	u32 error;
+	u64 completed;
+	u32 unreadable;
+	u32 repairs;
+};
+
+/**
  * struct paxos_group - a group at this node
  * @id: the group's id on the wire
  * @name: the group's name on this host, padded with zeros, because it is a hash key
@@ -75,6 +97,8 @@ struct paxos_scrub {
  * @write_time: durations of the writes to the journal
  * @trimming: when the log is to be trimmed
  * @scrub: when the stored data is to be verified
+ * @scrubber: verifies @journal, NULL = none runs; see scrub_work.c
+ * @journal_health: its progress and its results
  * @sequence: sequence number of the last datagram that this node sent
  * @outputs: scratch memory of the steps whose outboxes wait to be sent, newest first; entries are
  *	added under @lock and removed under @output_lock
@@ -133,6 +157,8 @@ struct paxos_group {
 	struct paxos_histogram write_time;
 	struct paxos_trimming trimming;
 	struct paxos_scrub scrub;
+	struct paxos_scrubber *scrubber;
+	struct paxos_journal_health journal_health;
 	u64 sequence;
 	struct llist_head outputs;
 	spinlock_t output_lock;	/* orders datagrams and events */

@@ -25,6 +25,7 @@
 #include "output/disk.h"
 #include "output/notify.h"
 #include "run.h"
+#include "scrub_work.h"
 
 /* The pause of store_gather() is this part of the last write's time, within these bounds. */
 #define GATHER_PART	10
@@ -114,6 +115,21 @@ static void store_stay_offline(struct paxos_group *group, const char *why, int e
 		pr_err("group %s: %s (%pe)\n", group->name, why, ERR_PTR(err));
 }
 
+/* The start has repaired the superblocks, and the next writes repair the gaps. */
+static void store_report_damage(struct journal_store *store, const struct paxos_restore *r)
+{
+	const bool repairs = store->journal.damaged || r->reader.supers < PAXOS_JOURNAL_SUPERS;
+	struct paxos_group *group = store->group;
+
+	if (repairs)
+		pr_warn("group %s: the start has skipped damaged blocks of the journal that it does not need, and repairs the journal\n",
+			group->name);
+	spin_lock_bh(&group->lock);
+	group->journal_health.repairs = repairs;
+	group->journal_health.unreadable = r->unreadable;
+	spin_unlock_bh(&group->lock);
+}
+
 /* While this function runs, the group is offline, so no other task changes its core or pool. */
 static int store_read(struct journal_store *store)
 {
@@ -141,6 +157,8 @@ static int store_read(struct journal_store *store)
 			pr_err("group %s: the journal has version %u, and this module reads version %u\n",
 			       group->name, r->restore.reader.version, PAXOS_JOURNAL_VERSION);
 	} else {
+		store_report_damage(store, &r->restore);
+		paxos_scrubber_start(group, store->file.file, &store->journal.ring);
 		store_go_online(store, &r->core);
 	}
 	kvfree_sensitive(r, sizeof(*r));
@@ -238,6 +256,8 @@ static int store_write(struct journal_store *store)
 	/* A log may use the new length once both superblocks have it. */
 	if (!err && j->supers == 1)
 		group->journal_size = paxos_ring_bytes(&j->ring);
+	if (!err)
+		paxos_scrubber_written(group, &j->ring);
 	group->disk_full = store->file.full;
 	paxos_histogram_add(&group->write_time, ended - began);
 	spin_unlock_bh(&group->lock);
@@ -287,7 +307,7 @@ static void store_write_last(struct journal_store *store)
 static bool store_wait(struct journal_store *store)
 {
 	struct paxos_group *group = store->group;
-	bool due, dead;
+	bool due, dead, repairs;
 
 	for (;;) {
 		try_to_freeze();
@@ -296,12 +316,16 @@ static bool store_wait(struct journal_store *store)
 		set_current_state(TASK_INTERRUPTIBLE);
 		/* Plan anew, because the timer may have expired. */
 		group->write_at = 0;
+		repairs = paxos_scrubber_repair(group, &store->journal);
 		paxos_run_plan_write(group);
 		due = !group->write_at;
 		dead = group->dead;
-		if (due)
+		if (due || repairs)
 			__set_current_state(TASK_RUNNING);
 		spin_unlock_bh(&group->lock);
+		if (repairs)
+			pr_warn("group %s: the scrub has found damage in the journal, and the node repairs it\n",
+				group->name);
 		if (due)
 			return !dead;
 		paxos_thread_sleep(&store->thread);
@@ -323,6 +347,7 @@ static int store_run(void *data)
 		err = store_write(store);
 	if (!err)
 		store_write_last(store);
+	paxos_scrubber_stop(group);
 	paxos_store_close(group);
 	paxos_group_put(group);
 	module_put_and_kthread_exit(0);

@@ -41,7 +41,8 @@ struct paxos_read_ahead {
 /* Its work may wait for a disk that hangs, so it shares no queue with other work. */
 static struct workqueue_struct *touch_queue;
 
-static void list_pages(struct bio_vec *pages, size_t n, const u8 *buf)
+/* Describe the first @n pages of the vmalloc area @buf. */
+void paxos_disk_list_pages(struct bio_vec *pages, size_t n, const u8 *buf)
 {
 	size_t i;
 
@@ -95,7 +96,7 @@ void paxos_disk_begin_scan(struct paxos_file *f)
 	a = __vmalloc(sizeof(*a), GFP_KERNEL_ACCOUNT | __GFP_NORETRY | __GFP_NOWARN);
 	if (!a)
 		return;
-	list_pages(a->pages, ARRAY_SIZE(a->pages), a->buf);
+	paxos_disk_list_pages(a->pages, ARRAY_SIZE(a->pages), a->buf);
 	a->block = 0;
 	a->n = 0;
 	f->ahead = a;
@@ -297,7 +298,7 @@ int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack
 	f->buf = __vmalloc(PAXOS_BATCH_BYTES, GFP_KERNEL_ACCOUNT | __GFP_NOWARN);
 	if (!f->buf)
 		return -ENOMEM;
-	list_pages(f->pages, ARRAY_SIZE(f->pages), f->buf);
+	paxos_disk_list_pages(f->pages, ARRAY_SIZE(f->pages), f->buf);
 	INIT_DELAYED_WORK(&f->touch, touch_work);
 	spin_lock(&f->file->f_lock);
 	f->file->f_mode |= FMODE_NOCMTIME;

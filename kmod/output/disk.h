@@ -38,6 +38,7 @@ struct paxos_file {
 	struct bio_vec pages[DIV_ROUND_UP(PAXOS_BATCH_BYTES, PAGE_SIZE)];
 };
 
+void paxos_disk_list_pages(struct bio_vec *pages, size_t n, const u8 *buf);
 int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack);
 void paxos_disk_begin_scan(struct paxos_file *f);
 void paxos_disk_close(struct paxos_file *f);

@@ -249,6 +249,23 @@ static int put_scrub(struct sk_buff *skb, const struct paxos_scrub *scrub)
 	return 0;
 }
 
+static int put_journal_health(struct sk_buff *skb, const struct paxos_journal_health *h)
+{
+	if (!h->completed)
+		return 0;
+	if (h->total && (paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_SCRUB_DONE, h->done) ||
+			 paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_SCRUB_TOTAL, h->total)))
+		return -EMSGSIZE;
+	if (paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_SCRUB_SERVED, h->served) ||
+	    nla_put_u32(skb, PAXOS_A_GROUP_SCRUB_FOUND, h->found) ||
+	    nla_put_u32(skb, PAXOS_A_GROUP_SCRUB_ERROR, h->error) ||
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_SCRUB_COMPLETED, h->completed) ||
+	    nla_put_u32(skb, PAXOS_A_GROUP_JOURNAL_UNREADABLE, h->unreadable) ||
+	    nla_put_u32(skb, PAXOS_A_GROUP_JOURNAL_REPAIRS, h->repairs))
+		return -EMSGSIZE;
+	return 0;
+}
+
 static int put_queue_dropped(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const u64 at = group->dead ? 0 : atomic64_read(&group->home->queue_dropped_at);
@@ -407,6 +424,7 @@ int paxos_nlmsg_fill_group(struct sk_buff *skb, struct paxos_group *group, bool 
 			put_journal(skb, group) ? :
 			put_trimming(skb, group) ? :
 			put_scrub(skb, &group->scrub) ? :
+			put_journal_health(skb, &group->journal_health) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_SIZE, group->log_size) ? :
 			paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_LOG_USED, log_used(group)) ? :
 			(admin ? put_secrets(skb, group) : 0);

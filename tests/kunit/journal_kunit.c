@@ -1643,7 +1643,8 @@ static void scrub_repairs_each_block_in_use(struct kunit *test)
 	write_all(b);
 	KUNIT_EXPECT_EQ(test, scrub(b, &pass), 0);
 	for (s = 0; s < 4; s++) {
-		place = b->j.ring.tail.place + (b->j.ring.head.place - 1 - b->j.ring.tail.place) * s / 3;
+		place = b->j.ring.tail.place;
+		place += (b->j.ring.head.place - 1 - place) * s / 3;
 		b->block[paxos_ring_block(&b->j.ring, place)][40] ^= 1;
 		KUNIT_EXPECT_EQ(test, scrub(b, &pass), 1);
 	}

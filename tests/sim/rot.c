@@ -57,7 +57,7 @@ void rot_inspect(struct sim_disk *d)
 	for (at = sizeof(struct paxos_journal_batch); at < end;
 	     at += paxos_ring_slot_size(be32toh(w->length))) {
 		w = (const void *)(d->buf + at);
-		d->rot.top = max(d->rot.top, (uint64_t)be64toh(w->instance));
+		d->rot.top = max_t(uint64_t, d->rot.top, be64toh(w->instance));
 		if (durable_vote(d->sim, d->node, be64toh(w->instance), &id) &&
 		    id.digest != be64toh(w->value.digest))
 			d->rot.overrule = d->write.at;
@@ -91,12 +91,13 @@ static uint64_t choose_block(const struct sim_disk *d, struct rng *rng)
 {
 	const struct paxos_ring *ring = &d->rot.written;
 	const uint64_t used = ring->head.place - ring->tail.place;
+	const uint64_t near = min_t(uint64_t, used, 8);
 	const uint64_t where = rng_below(rng, 20);
 
 	if (where < 10)
 		return paxos_ring_block(ring, ring->tail.place + rng_below(rng, used + 1));
 	if (where < 14)
-		return paxos_ring_block(ring, ring->head.place - rng_below(rng, min(used, 8UL) + 1));
+		return paxos_ring_block(ring, ring->head.place - rng_below(rng, near + 1));
 	if (where < 18)
 		return paxos_ring_block(ring, ring->head.place + rng_below(rng, 300));
 	return rng_below(rng, PAXOS_JOURNAL_SUPERS);
@@ -127,7 +128,8 @@ bool rot_misdirects(struct sim_disk *d)
 
 static void rot_block(struct sim_disk *d, uint64_t block, enum way way, struct rng *rng)
 {
-	const size_t bytes = block < PAXOS_JOURNAL_SUPERS ? sizeof(struct paxos_journal_super) : 200;
+	const bool is_super = block < PAXOS_JOURNAL_SUPERS;
+	const size_t bytes = is_super ? sizeof(struct paxos_journal_super) : 200;
 	struct sim_rot *rot = &d->rot;
 
 	rot->struck = true;

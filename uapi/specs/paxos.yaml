@@ -818,6 +818,40 @@ attribute-sets:
         name: differing
         type: u64
         doc: Bit N - 1 is set if the hash of member N has differed at the last comparison.
+      -
+        name: scrub-done
+        type: u64
+        doc: Bytes of the journal that the running scrub has checked, absent if none runs.
+      -
+        name: scrub-total
+        type: u64
+        doc: Bytes of the journal that the running scrub has to check.
+      -
+        name: scrub-served
+        type: u64
+        doc: Value of scrub-request when the last scrub of the journal that has ended began.
+      -
+        name: scrub-found
+        type: u32
+        doc: Number of repairs that this scrub has caused.
+      -
+        name: scrub-error
+        type: u32
+        doc: Positive errno that has kept this scrub from checking the journal, or 0.
+      -
+        name: scrub-completed
+        type: u64
+        doc: >-
+          When a start or a scrub last read the whole journal, in ms since 1970. Without a
+          journal, all attributes from scrub-done to journal-repairs are absent.
+      -
+        name: journal-unreadable
+        type: u32
+        doc: Number of reads that failed then, in blocks that the node does not need.
+      -
+        name: journal-repairs
+        type: u32
+        doc: How often the node has repaired its journal since the group was added.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1591,6 +1625,14 @@ operations:
             - diverged-at
             - matching
             - differing
+            - scrub-done
+            - scrub-total
+            - scrub-served
+            - scrub-found
+            - scrub-error
+            - scrub-completed
+            - journal-unreadable
+            - journal-repairs
       dump:
         reply: *group-reply
     -
@@ -2404,8 +2446,8 @@ operations:
     -
       name: group-scrub
       doc: >-
-        Ask for a scrub of this node now. The request only raises scrub-request, which the
-        programs that scrub watch.
+        Ask for a scrub of this node now. The request raises scrub-request. The module then
+        scrubs the journal, and programs that watch the number scrub their own files.
       attribute-set: group
       flags: [uns-admin-perm]
       do:

@@ -5,6 +5,7 @@
 #include "group/memory.h"
 #include "group/timer.h"
 #include "input/journal_work.h"
+#include "input/scrub_work.h"
 #include "run.h"
 #include "sandbox.h"
 
@@ -86,6 +87,11 @@ void paxos_store_start(struct paxos_group *group)
 void paxos_store_close(struct paxos_group *group)
 {
 	group->home->net->group = NULL;
+}
+
+/* A journal that ends with the sandbox is not scrubbed. */
+void paxos_scrubber_wake(struct paxos_group *group)
+{
 }
 
 u64 store_deadline(const struct net *net)

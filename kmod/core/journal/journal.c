@@ -190,8 +190,8 @@ static void grow_ring(struct paxos_journal *j)
  * @j: the journal; no write is in flight or begun
  * @damage: the finding
  *
- * P32b: the scrub reads while the journal is written. So a finding counts only if its batch is still
- * needed, or if no superblock has been written since.
+ * P32b: the scrub reads while the journal is written. So a finding counts only if its batch is
+ * still needed, or if no superblock has been written since.
  *
  * Context: any, under the group's lock.
  * Return: true if the finding counts, and is new.

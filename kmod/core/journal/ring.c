@@ -430,7 +430,8 @@ int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, c
 	for (place = ring->head.place; place < ring->tail.place + ring->blocks; place++) {
 		found = find_batch(ring, reader, place, batch);
 		if (found < 0) {
-			if (!paxos_ring_is_bad_block(found) || ++reader->unreadable > UNREADABLE_MAX)
+			if (!paxos_ring_is_bad_block(found) ||
+			    ++reader->unreadable > UNREADABLE_MAX)
 				return found;
 			if (place - ring->head.place < END_BLOCKS) {
 				reader->gaps.error = found;

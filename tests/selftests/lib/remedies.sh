@@ -18,6 +18,8 @@
 #   few-copies: only a warning, which "copies" makes
 #   few-voters: only a warning, which "second-group" makes
 #   began-late: only a warning, which "renewed-hosts" makes
+#   journal-repaired: only a warning, which "latent-damage" makes
+#   journal-unreadable: likewise
 
 # shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables
 . "$(dirname "${BASH_SOURCE[0]}")/joined.sh"

@@ -40,6 +40,18 @@ static void path_decode(const struct nlattr **tb, struct paxosnl_path *path)
 		path->scrub = nl_u32(tb[PAXOS_A_GROUP_SCRUB]) ? : PAXOSNL_PATH_NO_SCRUB;
 }
 
+static void journal_decode(const struct nlattr **tb, struct journal_health *j)
+{
+	j->done = nl_u64(tb[PAXOS_A_GROUP_SCRUB_DONE]);
+	j->total = nl_u64(tb[PAXOS_A_GROUP_SCRUB_TOTAL]);
+	j->served = nl_u64(tb[PAXOS_A_GROUP_SCRUB_SERVED]);
+	j->found = nl_u32(tb[PAXOS_A_GROUP_SCRUB_FOUND]);
+	j->error = nl_u32(tb[PAXOS_A_GROUP_SCRUB_ERROR]);
+	j->completed = nl_u64(tb[PAXOS_A_GROUP_SCRUB_COMPLETED]);
+	j->unreadable = nl_u32(tb[PAXOS_A_GROUP_JOURNAL_UNREADABLE]);
+	j->repairs = nl_u32(tb[PAXOS_A_GROUP_JOURNAL_REPAIRS]);
+}
+
 /* A module before 0.4 sends only a text. The first words that fit count. */
 static uint32_t cause_of_text(const struct paxosnl_group *group)
 {
@@ -138,6 +150,7 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	nl->encrypt_differs = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_DIFFERS]);
 	nl->encrypt_unable = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_UNABLE]);
 	nl->scrub_request = nl_u64(tb[PAXOS_A_GROUP_SCRUB_REQUEST]);
+	journal_decode(tb, &nl->journal);
 	nl->faults = nl_u32(tb[PAXOS_A_GROUP_FAULTS]);
 	nl->standing = nl_u32(tb[PAXOS_A_GROUP_STANDING]);
 	nl->diverged_at = nl_u64(tb[PAXOS_A_GROUP_DIVERGED_AT]);

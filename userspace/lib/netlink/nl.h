@@ -88,6 +88,28 @@ struct nl_sandbox {
 	int lent;
 };
 
+/**
+ * struct journal_health - the scrubs of a group's journal, see the attributes in paxos.yaml
+ * @done: scrub-done
+ * @total: scrub-total, 0 = no scrub runs
+ * @served: scrub-served
+ * @found: scrub-found
+ * @error: scrub-error
+ * @completed: scrub-completed, 0 = the module does not scrub a journal of this group
+ * @unreadable: journal-unreadable
+ * @repairs: journal-repairs
+ */
+struct journal_health {
+	uint64_t done;
+	uint64_t total;
+	uint64_t served;
+	uint32_t found;
+	uint32_t error;
+	uint64_t completed;
+	uint32_t unreadable;
+	uint32_t repairs;
+};
+
 struct paxosnl {
 	enum mode_id mode;
 	struct mnl_socket *socket;
@@ -115,6 +137,7 @@ struct paxosnl {
 	uint64_t encrypt_differs;
 	uint64_t encrypt_unable;
 	uint64_t scrub_request;
+	struct journal_health journal;
 	uint32_t cause;			/* its "why" as an enum paxos_cause, 0 = none */
 	uint32_t faults;		/* its attributes of these names, 0 = absent */
 	uint32_t standing;

@@ -490,7 +490,8 @@ static bool journal_can_skip(struct journal *j, const struct paxos_journal_node 
 
 static void journal_tell_damage(const struct journal *j)
 {
-	const struct paxos_ring_mark *at = j->reader.gaps.lost ? &j->reader.gaps.first : &j->ring.head;
+	const struct paxos_ring_gaps *gaps = &j->reader.gaps;
+	const struct paxos_ring_mark *at = gaps->lost ? &gaps->first : &j->ring.head;
 
 	fail("batch %" PRIu64 " at byte %" PRIu64 ": %s", at->number,
 	     paxos_ring_block(&j->ring, at->place) * BLOCK, j->reader.why);

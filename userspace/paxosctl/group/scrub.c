@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl group scrub: raises the group's request for a scrub, and waits for each part. Other
- * programs do the work, so it goes on if this command is interrupted.
+ * paxosctl group scrub: raises the group's request for a scrub, and waits for each part. The
+ * module and other programs do the work, so it goes on if this command is interrupted.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -99,6 +99,34 @@ static bool part_is_answered(struct part *p, const struct scrub_sight *sight, ui
 		p->scrubs = true;
 	}
 	return false;
+}
+
+static void end_journal(struct part *p, const struct journal_health *j)
+{
+	if (j->found)
+		part_end(p, DAMAGED, "the node has repaired it");
+	else if (j->error)
+		part_end(p, NOT_CHECKED, "%s", strerror((int)j->error));
+	else if (j->unreadable)
+		part_end(p, DAMAGED, JOURNAL_UNREADABLE_TEXT);
+	else
+		part_end(p, INTACT, "%s", "");
+}
+
+static void look_at_journal(struct part *p, struct store *st, uint64_t latest)
+{
+	const struct journal_health j = st->nl->journal;
+	const struct scrub_sight sight = {
+		.present = true, .has_result = true, .served = j.served,
+		.progress = j.done + j.total,
+	};
+
+	if (!j.completed || st->group.state == PAXOS_STATE_FAILED)
+		return part_end(p, NOT_CHECKED, "the node has not read its journal, or cannot write it");
+	p->done = j.done;
+	p->total = j.total ? : p->total;
+	if (part_is_answered(p, &sight, latest, "the disk"))
+		end_journal(p, &j);
 }
 
 static void end_snapshots(struct part *p, struct store *st, struct scrub_pass *pass)
@@ -273,9 +301,11 @@ static void parts_look(struct part *parts, size_t count, struct store *st)
 static int scrub_group(struct ctl *ctl, const char *name, uint32_t patience)
 {
 	struct part parts[] = {
+		{ "journal", look_at_journal },
 		{ "snapshots", look_at_snapshots },
 		{ "application", look_at_application },
 	}, *p;
+	struct part *first = parts;
 	struct part * const end = parts + ARRAY_SIZE(parts);
 	char what[PAXOS_NAME_MAX + 32];
 	int rc = EXIT_DONE;
@@ -286,8 +316,11 @@ static int scrub_group(struct ctl *ctl, const char *name, uint32_t patience)
 		return fail_kernel(ctl->nl, "cannot scrub group \"%s\"", name);
 	for (p = parts; p < end; p++)
 		p->wait = (struct scrub_wait){ request, patience, .moved_at = now_ms() };
-	for (p = parts;; poll(NULL, 0, LOOK_PAUSE)) {
-		parts_look(parts, ARRAY_SIZE(parts), &st);
+	/* The journal of a sandbox ends with that sandbox, and is not scrubbed. */
+	if (st.group.store != PAXOS_STORE_JOURNAL || sandbox_root())
+		first++;
+	for (p = first;; poll(NULL, 0, LOOK_PAUSE)) {
+		parts_look(first, (size_t)(end - first), &st);
 		for (; p < end && p->has_ended; p++)
 			rc = worse(rc, part_print(ctl, name, p));
 		if (p == end)

@@ -4,6 +4,7 @@
 #define PAXOSCTL_CHECK_H
 
 #include "maintenance/health.h"
+#include "netlink/nl.h"
 #include "peer/census.h"
 #include "snapshot/snapshot.h"
 #include "util/report.h"
@@ -29,6 +30,7 @@ enum finding_kind {
 	IS_ACCESS_DAMAGED, IS_JOURNAL_GONE, IS_NOT_MOUNTED, IS_NO_MODULE, IS_OLD_SERVICE,
 	IS_NO_COPY, IS_FEW_COPIES, IS_FAILED, IS_SAVES_MUCH, IS_LOG_SHORT, IS_REJECTED,
 	IS_QUARANTINED, IS_SNAPSHOT_DAMAGED,
+	IS_JOURNAL_REPAIRED, IS_JOURNAL_UNREADABLE,
 	KINDS
 };
 
@@ -99,6 +101,7 @@ struct sends {
  * @skips_alarms: an alarm of an application is only a warning
  * @st: the group and its directory
  * @path: its path
+ * @journal: what the module has found in the journal
  * @misplaced: its log has another address for this node
  * @watch: the looks so far
  * @closed: members that are up and take no TCP connection, bit N - 1 for node N
@@ -129,6 +132,7 @@ struct health {
 	bool skips_alarms;
 	struct store st;
 	struct paxosnl_path path;
+	struct journal_health journal;
 	bool misplaced;
 	struct watch watch;
 	uint64_t closed;
@@ -187,6 +191,7 @@ void check_placement(struct health *h);
 void read_rebuild(struct health *h);
 void tell_rebuild(struct health *h);
 void print_rebuild(const struct health *h);
+unsigned int check_journal(struct health *h);
 void check_scrub(struct health *h);
 void check_applications(struct health *h);
 void check_service(struct health *h);

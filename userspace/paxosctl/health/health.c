@@ -39,6 +39,7 @@ static int health_watch(struct health *h)
 		h->count = 0;
 		h->path.size = sizeof(h->path);
 		paxosnl_group_path(h->ctl->nl, &h->path);
+		h->journal = h->ctl->nl->journal;
 		h->misplaced = h->ctl->nl->misplaced;
 		h->watch.doubts = false;
 		h->offline = g->store == PAXOS_STORE_JOURNAL && !g->journal_size;

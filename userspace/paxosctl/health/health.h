@@ -12,6 +12,8 @@ int health_report(struct ctl *ctl, const char *name);
 
 #define WARNING_MAX	(3 * ERROR_MAX)
 
+#define JOURNAL_UNREADABLE_TEXT	"the journal's disk cannot read blocks that are not in use"
+
 struct status;
 struct status_finding;
 

@@ -68,7 +68,7 @@ static struct disk_result touch(int fd, const struct stat *file)
 
 	fcntl(fd, F_SETFL, O_DIRECT | O_NOATIME);
 	length = read(fd, block, sizeof(block));
-	/* One bad superblock is no dead disk. The node does without it, and its scrub reports it. */
+	/* One bad superblock is no dead disk. The scrub reports and repairs it. */
 	if (length < 0)
 		length = pread(fd, block, sizeof(block), sizeof(block));
 	if (length < 0 || fdatasync(fd))

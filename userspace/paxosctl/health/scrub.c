@@ -51,7 +51,11 @@ void check_scrub(struct health *h)
 	if (*r.last.error)
 		found_warning(h, IS_SERVICE_ERROR, 0, "the last scrub has failed: %s",
 			      printable(r.last.error));
-	report = (struct scrub_report){ r.schedule.completed, (uint64_t)__builtin_popcount(aside) };
+	report = (struct scrub_report){
+		.completed = r.schedule.completed,
+		.damaged = (uint64_t)__builtin_popcount(aside),
+		.journal_damaged = check_journal(h),
+	};
 	if (!report_read_scrub(h->name, &last) || memcmp(&last, &report, sizeof(last)))
 		report_scrub(h->name, &report);
 }

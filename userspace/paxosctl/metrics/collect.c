@@ -19,6 +19,8 @@
 
 #define LABELS_MAX	128	/* bytes */
 
+#define PART_JOURNAL	",part=\"journal\""
+
 enum metric {
 	INFO, STATE, REMOVED, VOTERS, MAY_FAIL,
 	DIVERGED, UNCONFIRMED, EQUIVOCATION,
@@ -28,7 +30,7 @@ enum metric {
 	COMMIT, WRITE,
 	INSTANCES, MESSAGES, BYTES, DROPS, UNSENT, EVENTS,
 	HEALTHY, FINDING, CHECK_AGE,
-	SCRUB_INTERVAL, SCRUB_COMPLETED, SCRUB_DAMAGED,
+	SCRUB_INTERVAL, SCRUB_COMPLETED, SCRUB_DAMAGED, JOURNAL_REPAIRS,
 	METRICS
 };
 
@@ -83,6 +85,8 @@ static const struct {
 			      "When the last complete scrub of this part ended." },
 	[SCRUB_DAMAGED] = { "scrub_damaged", "gauge",
 			    "Damage in this part that the operator has not cleared." },
+	[JOURNAL_REPAIRS] = { "journal_repairs_total", "counter",
+			      "Repairs of the journal since the group was started." },
 };
 
 /* The first entry whose prefix fits a counter's name wins. The rest of the name is the @label. */
@@ -215,6 +219,7 @@ static int collect_member(const struct paxosnl_member *member, void *data)
 
 static void collect_state(struct collection *c, const struct paxosnl_group *g)
 {
+	const struct journal_health *journal = &c->nl->journal;
 	char labels[LABELS_MAX];
 	uint32_t state;
 
@@ -236,6 +241,10 @@ static void collect_state(struct collection *c, const struct paxosnl_group *g)
 	sample(c, LOG_SIZE, "", g->log_size);
 	sample(c, LOG_USED, "", g->log_used);
 	sample_seconds(c, SCRUB_INTERVAL, "", "", 1000ull * path_scrub_interval(&c->nl->path));
+	if (!journal->completed)
+		return;
+	sample_seconds(c, SCRUB_COMPLETED, "", PART_JOURNAL, 1000 * journal->completed);
+	sample(c, JOURNAL_REPAIRS, "", journal->repairs);
 }
 
 static int collect_leader(struct collection *c)
@@ -283,6 +292,7 @@ static void collect_scrub(struct collection *c)
 	if (r.completed)
 		sample_seconds(c, SCRUB_COMPLETED, "", part, 1000 * r.completed);
 	sample(c, SCRUB_DAMAGED, part, r.damaged);
+	sample(c, SCRUB_DAMAGED, PART_JOURNAL, r.journal_damaged);
 }
 
 static void collect_verdict(const char *group, const struct verdict *v, void *data)

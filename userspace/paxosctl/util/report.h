@@ -153,10 +153,11 @@ struct history {
 void report_history(const char *group, const struct history *h);
 bool report_read_history(const char *group, struct history *h);
 
-/* The scrubs of the snapshot files, for the metrics. */
+/* The scrubs of the snapshot files and the damage in the journal, for the metrics. */
 struct scrub_report {
 	uint64_t completed;	/* end of the last complete scrub, see wall_ms(); 0 = never */
 	uint64_t damaged;	/* files that were set aside, and are not deleted */
+	uint64_t journal_damaged;	/* see check_journal() */
 };
 
 void report_scrub(const char *group, const struct scrub_report *r);

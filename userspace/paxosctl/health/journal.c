@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The damage that the module has found in the journal. The module forgets its repairs when the
+ * group stops, but the disk stays suspect. So a check that sees a new repair leaves a file behind,
+ * and warns until the operator deletes that file.
+ */
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "check.h"
+#include "health.h"
+
+#define MARK	"damaged.journal"
+#define RECORD	"repairs"
+
+/* The repairs for which a mark was made: @count since the start @boot of this @incarnation. */
+struct repairs {
+	uint8_t incarnation[16];
+	uint32_t boot;
+	uint32_t count;
+};
+
+static bool write_file(const struct store *st, const char *file, const void *bytes, size_t length)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, file, path),
+			    O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644);
+	const bool is_written = fd >= 0 && !snapshot_write_at(fd, bytes, length, 0) && !fsync(fd);
+
+	if (fd >= 0)
+		close(fd);
+	return is_written;
+}
+
+/* Returns false if the module tells of a repair that cannot be recorded. */
+static bool record_repairs(const struct health *h)
+{
+	static const char text[] = "The journal was repaired: check the disk.\n";
+	struct repairs now = { .boot = h->st.group.boot, .count = h->journal.repairs }, last;
+
+	memcpy(now.incarnation, h->st.group.incarnation, sizeof(now.incarnation));
+	if (!now.count ||
+	    (want_read(&h->st, RECORD, &last, sizeof(last)) && !memcmp(&last, &now, sizeof(now))))
+		return true;
+	return write_file(&h->st, MARK, text, strlen(text)) &&
+	       write_file(&h->st, RECORD, &now, sizeof(now));
+}
+
+static bool check_repairs(struct health *h)
+{
+	const bool is_recorded = record_repairs(h);
+	const size_t before = h->count;
+	char path[PATH_MAX];
+
+	if (is_recorded && access(store_path(&h->st, MARK, path), F_OK))
+		return false;
+	found_warning(h, IS_JOURNAL_REPAIRED, 0, "the journal was damaged, and the node has repaired it");
+	if (!is_recorded && h->count > before)
+		h->finding[before].remedy =
+			"the disk is probably failing, so check it; a restart ends the warning";
+	return true;
+}
+
+/* Returns the number of the kinds of damage that the operator has not cleared. */
+unsigned int check_journal(struct health *h)
+{
+	const struct journal_health *j = &h->journal;
+
+	if (j->unreadable)
+		found_warning(h, IS_JOURNAL_UNREADABLE, 0, JOURNAL_UNREADABLE_TEXT);
+	else if (j->error)
+		found_warning(h, IS_JOURNAL_UNREADABLE, 0, "the scrub of the journal has failed: %s",
+			      strerror((int)j->error));
+	return (unsigned int)(check_repairs(h) + !!j->unreadable);
+}
