@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What the data directory remembers beside the store: that it is outvoted, and the last repair. */
+/* Marks in the data directory: that the store is outvoted, and the file of the last repair. */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>

@@ -31,7 +31,7 @@ static struct {
 	bool is_unreported;	/* it has ended, and "group scrub" waits for its comparison */
 } last;
 
-/* What the server's log and the node have been told. */
+/* The state as the server's log and the node last heard of it. */
 static struct {
 	bool is_damaged, is_quarantined, lacks_room;
 	struct place damaged_at;

@@ -46,7 +46,7 @@ struct place {
 	uint32_t index;
 };
 
-/* What reads and walks have found wrong with a file. */
+/* The faults that reads and walks have found in a file. */
 struct damage {
 	const char *why;	/* of the last one, NULL = none has failed */
 	struct place at;	/* of the last damaged change, revision 0 = none is known */
