@@ -20,10 +20,15 @@ static uint32_t length;
 
 int __wrap_nl_talk(struct paxosnl *handle, struct nlmsghdr *nlh, nl_cb cb, void *data)
 {
-	(void)handle, (void)cb, (void)data;
+	const struct genlmsghdr *head = mnl_nlmsg_get_payload(nlh);
+
 	length = nlh->nlmsg_len;
 	requests++;
-	return 0;
+	if (head->cmd != PAXOS_CMD_GROUP_GET)
+		return 0;
+	/* Like a module before 0.8, answer without the attribute "scrub". */
+	mnl_attr_put_u32(nlh, PAXOS_A_GROUP_NODE, 1);
+	return cb(handle, nlh, data);
 }
 
 static void short_path_is_refused(void)
@@ -81,6 +86,15 @@ static void encrypt_beyond_the_size_is_not_sent(void)
 	check(!paxosnl_group_set_path(&nl, &group, &path) && length > bare);
 }
 
+static void path_of_an_old_module_can_be_set_again(void)
+{
+	struct paxosnl_path path = { .size = sizeof(path) };
+	struct paxosnl_group got;
+
+	check(!paxosnl_group_get(&nl, "g", &got) && !paxosnl_group_path(&nl, &path));
+	check(!path.scrub && path_scrub_interval(&path) == PAXOS_SCRUB_DEFAULT);
+}
+
 int main(void)
 {
 	run(short_path_is_refused);
@@ -88,5 +102,6 @@ int main(void)
 	run(unknown_setting_is_refused_unless_zero);
 	run(public_address_beyond_the_size_is_not_sent);
 	run(encrypt_beyond_the_size_is_not_sent);
+	run(path_of_an_old_module_can_be_set_again);
 	return finish();
 }

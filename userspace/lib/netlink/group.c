@@ -35,7 +35,6 @@ static void path_decode(const struct nlattr **tb, struct paxosnl_path *path)
 		   tb[PAXOS_A_GROUP_PUBLIC_IPV6], tb[PAXOS_A_GROUP_PUBLIC_PORT]);
 	path->encrypt = nl_u32(tb[PAXOS_A_GROUP_ENCRYPT]);
 	path->has_encrypt = path->encrypt;
-	path->scrub = PAXOS_SCRUB_DEFAULT;
 	if (tb[PAXOS_A_GROUP_SCRUB])
 		path->scrub = nl_u32(tb[PAXOS_A_GROUP_SCRUB]) ? : PAXOSNL_PATH_NO_SCRUB;
 }
@@ -159,10 +158,10 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	nl->cause = nl_u32(tb[PAXOS_A_GROUP_CAUSE]) ? : cause_of_text(group);
 }
 
-/* Get the interval as the module has it: in ms, 0 = off. */
+/* Get the interval as the module has it: in ms, 0 = off. One before 0.8 has the default. */
 uint32_t path_scrub_interval(const struct paxosnl_path *path)
 {
-	return path->scrub == PAXOSNL_PATH_NO_SCRUB ? 0 : path->scrub;
+	return path->scrub == PAXOSNL_PATH_NO_SCRUB ? 0 : path->scrub ? : PAXOS_SCRUB_DEFAULT;
 }
 
 int paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path)

@@ -147,6 +147,8 @@ int group_compare(struct paxosnl *nl, const struct group_spec *spec,
 	    paxosnl_group_get(nl, spec->name, &have.group))
 		return fail_kernel(nl, "group \"%s\"", spec->name);
 	paxosnl_group_path(nl, &have.path);
+	/* A module before 0.8 lacks this setting. */
+	have.path.scrub = have.path.scrub ? : PAXOS_SCRUB_DEFAULT;
 	snprintf(differs, DIFFERS_MAX, "%s", compare_settings(spec, &have) ? : "");
 	for (i = 0; i < PAXOS_NODE_MAX && !*differs; i++)
 		if (!same_member(&members[i], &running[i]))
