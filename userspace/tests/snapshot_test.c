@@ -718,6 +718,142 @@ static void receiver_does_not_keep_its_diverged_snapshot_again(void)
 	check(transfer(&(struct line){ .blocks = 0 }) == -EILSEQ && !saved());
 }
 
+static const struct label own_label = { "own", "" };
+
+/* Save a new state with a label, and return the snapshot's digest. */
+static uint64_t save_next(struct store *st)
+{
+	struct paxosnl_sessions *t;
+	struct snapshot s;
+	uint64_t digest;
+
+	value(7, ++state.count);
+	check(!store_init(st, nl, "g") && !reader_sessions(st, group.prefix, &t));
+	check(!store_save(st, t, &own_label, save, NULL) && !store_find(st, &s));
+	paxosnl_sessions_close(t);
+	digest = snapshot_digest(&s);
+	snapshot_close(&s);
+	return digest;
+}
+
+/* Returns UINT64_MAX if there is no such file. */
+static uint64_t instance_in(const char *name)
+{
+	const int fd = open_file(name);
+	const uint64_t instance = snapshot_peek(fd);
+
+	close(fd);
+	return instance;
+}
+
+static bool refuses(const struct store *st, uint64_t digest)
+{
+	const struct quarantine q = store_quarantine(st);
+
+	return quarantine_refuses(&q, digest);
+}
+
+static uint64_t pass(struct store *st, uint64_t instance, const struct label *label)
+{
+	uint64_t ahead;
+
+	check(!store_note_passed(st, true, instance, label, &ahead));
+	return ahead;
+}
+
+static void carried_copy_of_a_diverged_snapshot_is_refused(void)
+{
+	struct snapshot s;
+	uint64_t upto = 2;
+	struct store st;
+
+	begin();
+	save_next(&st);
+	check(!transfer(&(struct line){ .blocks = 0 }) && !store_init(&st, nl, "g"));
+	check(!store_quarantine_state(&st, PAXOSNL_STATE_DIVERGED, &own_label));
+	group.node = 1;
+	append(PAXOS_KIND_CLOSE, 7, 2);
+	check(!store_init(&st, nl, "g") && carry_state(&st, &upto, false) == 1);
+	check(!store_find(&st, &s) && s.instance == 2);
+	check(transfer(&(struct line){ .blocks = 0 }) == -EILSEQ && !saved());
+	/* The helper refuses the next offer of that file, and asks for a save. */
+	check(!store_init(&st, nl, "g") && refuses(&st, snapshot_digest(&s)));
+	snapshot_close(&s);
+	/* This state differs only in the block that it shares with the sessions. */
+	group.node = 1;
+	state.bytes[LENGTH - 1]++;
+	state.count--;
+	save_next(&st);
+	check(!transfer(&(struct line){ .blocks = 0 }) && saved() == 3);
+}
+
+static void first_and_newest_rejected_snapshots_stay_until_replaced(void)
+{
+	struct store st;
+	int i;
+
+	begin();
+	for (i = 0; i < 3; i++)
+		check(!store_reject(&st, save_next(&st), &own_label));
+	check(!saved() && instance_in("rejected") == 1 && instance_in("rejected.last") == 3);
+	check(pass(&st, 2, &own_label) == 3 && instance_in("rejected.last") == 3);
+	check(!pass(&st, 3, &own_label) && open_file("rejected") < 0);
+	check(open_file("rejected.last") < 0);
+}
+
+static void only_its_application_ends_a_rejection_at_a_decided_instance(void)
+{
+	struct store st;
+
+	begin();
+	value(8, 1);
+	check(!store_reject(&st, save_next(&st), &own_label));
+	check(!pass(&st, 2, &(struct label){ "other", "" }) && instance_in("rejected") == 2);
+	group.prefix = 1;
+	check(pass(&st, 2, &own_label) == 2 && instance_in("rejected") == 2);
+}
+
+/* While this directory exists, the record cannot be written. */
+#define RECORD	"\"$PAXOS_STATE_DIR\"/g.node1/quarantine"
+
+static void divergence_is_recorded_at_the_second_try(void)
+{
+	struct store st;
+	uint64_t digest;
+
+	begin();
+	digest = save_next(&st);
+	check(!system("mkdir " RECORD));
+	check(store_quarantine_state(&st, PAXOSNL_STATE_DIVERGED, &own_label) && !saved());
+	check(!system("rmdir " RECORD));
+	check(!store_quarantine_state(&st, PAXOSNL_STATE_DIVERGED, &own_label));
+	check(refuses(&st, digest));
+}
+
+static void rejected_snapshot_counts_without_its_record(void)
+{
+	struct store st;
+	uint64_t digest;
+
+	begin();
+	digest = save_next(&st);
+	check(!system("mkdir " RECORD) && store_reject(&st, digest, &own_label));
+	check(!system("rmdir " RECORD) && pass(&st, 0, &own_label) == 1);
+	check(!store_reject(&st, save_next(&st), &own_label));
+	check(instance_in("rejected") == 1 && refuses(&st, digest));
+}
+
+static void divergence_leaves_the_snapshot_of_another_log(void)
+{
+	struct store st;
+
+	begin();
+	save_next(&st);
+	group.identity[0]++;
+	diverge(1);
+	check(instance_in("snapshot") == 1 && open_file("diverged") < 0);
+}
+
 static void transfer_needs_the_key_and_finds_each_change(void)
 {
 	static const size_t tagged[] = { 1, 20, 40, 50, 60, 1000 };
@@ -1280,6 +1416,12 @@ int main(void)
 	run(source_sets_aside_only_a_snapshot_that_is_damaged_there);
 	run(transfer_ends_when_the_source_has_diverged);
 	run(receiver_does_not_keep_its_diverged_snapshot_again);
+	run(carried_copy_of_a_diverged_snapshot_is_refused);
+	run(first_and_newest_rejected_snapshots_stay_until_replaced);
+	run(only_its_application_ends_a_rejection_at_a_decided_instance);
+	run(divergence_is_recorded_at_the_second_try);
+	run(rejected_snapshot_counts_without_its_record);
+	run(divergence_leaves_the_snapshot_of_another_log);
 	run(transfer_needs_the_key_and_finds_each_change);
 	run(encrypted_transfer_finds_each_change);
 	run(source_that_encrypts_sends_nothing_in_the_clear);

@@ -8,10 +8,10 @@
 
 #define REJECTIONS_KEPT	8
 
-/* The snapshots that the application has rejected since it last had a state. */
+/* Snapshots that the node has found bad. */
 struct rejections {
 	uint64_t count;
-	uint64_t instance;			/* of the first one */
+	uint64_t instance;			/* the highest */
 	uint64_t digests[REJECTIONS_KEPT];	/* of the last ones, see snapshot_digest() */
 };
 
@@ -20,7 +20,9 @@ struct quarantine {
 	uint64_t state;		/* PAXOSNL_STATE_DAMAGED or _DIVERGED, 0 = neither */
 	uint64_t recalls;	/* rises whenever the node's snapshot turns out bad */
 	uint64_t diverged;	/* digest of the last snapshot of a diverged state, 0 = none */
-	struct rejections rejected;
+	uint64_t diverged_state;	/* its snapshot_state_digest(), 0 = not known */
+	struct rejections carried;	/* other files with that state, see carry_state() */
+	struct rejections rejected;	/* by the application, since it last had a state */
 };
 
 void rejections_add(struct rejections *r, uint64_t instance, uint64_t digest);

@@ -100,7 +100,7 @@ int store_note_passed(struct store *st, bool saves, uint64_t instance, const str
 	if (nl_mode(st->nl)->served)
 		return failed_send(st, PAXOS_ACCESS_PASSED, saves, instance, label, ahead);
 	if (saves)
-		*ahead = store_end_rejections(st, instance);
+		*ahead = store_end_rejections(st, instance, label);
 	if (store_find_failed(st, saves, &f))
 		return 0;
 	/* A node has only one state, so a new label there is the successor of the old one. */

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "netlink/access.h"
@@ -15,6 +16,11 @@
 #include "snapshot.h"
 
 #define QUARANTINE	"quarantine"
+
+/* Each may be the last copy of a state: the first rejected snapshot, and the newest other one. */
+enum { REJECTED_FIRST, REJECTED_LAST, REJECTED_FILES };
+
+static const char * const rejected_files[REJECTED_FILES] = { "rejected", "rejected.last" };
 
 /* Only a new group has neither the identity nor the incarnation. */
 struct quarantine_file {
@@ -77,6 +83,18 @@ static int quarantine_rename(struct store *st, const char *from, const char *to)
 	return errno == ENOENT ? 0 : store_error(st, -errno, "rename", from);
 }
 
+/* Open a snapshot of this log that was set aside. The caller closes @s, even after an error. */
+static bool quarantine_open(struct store *st, const char *file, struct snapshot *s)
+{
+	char path[PATH_MAX];
+	const int fd = open(store_path(st, file, path),
+			    O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+	*s = (struct snapshot){ .fd = -1 };
+	return fd >= 0 && !snapshot_open(s, fd) &&
+	       !base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);
+}
+
 /*
  * The files that are about to go may be all that has the sessions and shows the application. They
  * must go even if that fails, and the helper then fetches a snapshot.
@@ -93,16 +111,26 @@ static void quarantine_prepare(struct store *st)
 	snapshot_close(&s);
 }
 
-/* The caller has locked the store, as for the next function. */
+/*
+ * The caller has locked the store, as for the next function. A file of another log or of a later
+ * format stays. The digests come from the renamed file, which an earlier try may have left.
+ */
 static int quarantine_diverged(struct store *st, struct quarantine *q)
 {
 	struct snapshot s;
+	int rc = store_find(st, &s);
 
-	if (!store_find(st, &s))
-		q->diverged = snapshot_digest(&s);
 	snapshot_close(&s);
+	rc = rc ? : quarantine_rename(st, "snapshot", "diverged");
+	if (rc < 0 && rc != -ENODATA && rc != -EPROTONOSUPPORT)
+		return rc;
 	q->recalls++;
-	return quarantine_rename(st, "snapshot", "diverged");
+	if (quarantine_open(st, "diverged", &s)) {
+		q->diverged = snapshot_digest(&s);
+		snapshot_state_digest(&s, &q->diverged_state);
+	}
+	snapshot_close(&s);
+	return 0;
 }
 
 static int quarantine_state(struct store *st, enum paxosnl_quarantine what)
@@ -153,23 +181,57 @@ int store_end_quarantine(struct store *st)
 	return quarantine_write(st, &q);
 }
 
-/* @q is from store_quarantine(). The operator may delete the file. */
-bool store_keeps_rejected(const struct store *st, const struct quarantine *q)
+/*
+ * Add the rejected files that @q lacks, as after a crash between a rename and its record. Returns
+ * true if the directory has a rejected snapshot of this log.
+ */
+static bool quarantine_find_rejected(struct store *st, struct quarantine *q)
+{
+	bool found = false;
+	struct snapshot s;
+	int i;
+
+	for (i = 0; i < REJECTED_FILES; i++) {
+		if (quarantine_open(st, rejected_files[i], &s)) {
+			found = true;
+			if (!quarantine_refuses(q, snapshot_digest(&s)))
+				rejections_add(&q->rejected, s.instance, snapshot_digest(&s));
+		}
+		snapshot_close(&s);
+	}
+	return found;
+}
+
+static bool quarantine_has(const struct store *st, const char *file)
 {
 	char path[PATH_MAX];
 
-	return q->rejected.count && !access(store_path(st, "rejected", path), F_OK);
+	return !access(store_path(st, file, path), F_OK);
 }
 
-/* The first file may be the last copy of a state. Each later one has come from a member. */
+/* The operator may delete the files. A recorded one counts even if it cannot be read. */
+bool store_keeps_rejected(struct store *st)
+{
+	struct quarantine q = store_quarantine(st);
+
+	if (!q.rejected.count)
+		return quarantine_find_rejected(st, &q);
+	return quarantine_has(st, rejected_files[REJECTED_FIRST]) ||
+	       quarantine_has(st, rejected_files[REJECTED_LAST]);
+}
+
 static int quarantine_reject(struct store *st, const struct snapshot *s)
 {
+	const char *first = rejected_files[REJECTED_FIRST], *last = rejected_files[REJECTED_LAST];
 	struct quarantine q = store_quarantine(st);
 	char path[PATH_MAX];
 	int rc = 0;
 
-	if (!store_keeps_rejected(st, &q))
-		rc = quarantine_rename(st, "snapshot", "rejected");
+	quarantine_find_rejected(st, &q);
+	if (!quarantine_has(st, first))
+		rc = quarantine_rename(st, "snapshot", first);
+	else if (!quarantine_has(st, last) || s->instance >= q.rejected.instance)
+		rc = quarantine_rename(st, "snapshot", last);
 	else if (unlink(store_path(st, "snapshot", path)))
 		rc = store_error(st, -errno, "remove", "snapshot");
 	if (rc < 0)
@@ -201,28 +263,95 @@ int store_reject(struct store *st, uint64_t digest, const struct label *label)
 	return rc == -ENODATA ? 0 : rc;
 }
 
-/*
- * The application has a state of @instance. Delete the rejected snapshot if that replaces it.
- * Returns the instance that the application has yet to reach for that, 0 = none.
- */
-uint64_t store_end_rejections(struct store *st, uint64_t instance)
+/* Returns false if the file stays for another application. */
+static bool quarantine_delete(struct store *st, const char *file, const struct label *label)
+{
+	char path[PATH_MAX];
+	struct snapshot s;
+	const bool is_known = quarantine_open(st, file, &s);
+	const bool is_foreign = is_known && store_check_label(st, &s, label) == -EMEDIUMTYPE;
+
+	snapshot_close(&s);
+	if (is_known && !is_foreign)
+		unlink(store_path(st, file, path));
+	return !is_foreign;
+}
+
+/* Like the next function, with the store locked. */
+static uint64_t quarantine_end_rejections(struct store *st, uint64_t instance,
+					  const struct label *label)
 {
 	struct quarantine q = store_quarantine(st);
-	const uint64_t needed = q.rejected.instance;
-	char path[PATH_MAX];
-	int lock, rc;
+	bool have_ended = true;
+	uint64_t needed;
+	int i;
 
+	quarantine_find_rejected(st, &q);
+	needed = q.rejected.instance;
+	if (store_update(st) || MIN(instance, st->group.prefix) < needed)
+		return needed;
+	for (i = 0; i < REJECTED_FILES; i++)
+		have_ended &= quarantine_delete(st, rejected_files[i], label);
+	q.rejected = (struct rejections){ .count = 0 };
+	return have_ended && quarantine_write(st, &q) ? needed : 0;
+}
+
+/*
+ * The application @label has a state of @instance. Delete its rejected snapshots if that replaces
+ * them. Returns the instance that the application has yet to reach for that, 0 = none.
+ */
+uint64_t store_end_rejections(struct store *st, uint64_t instance, const struct label *label)
+{
+	struct quarantine q = store_quarantine(st);
+	uint64_t needed;
+	int lock;
+
+	quarantine_find_rejected(st, &q);
+	needed = q.rejected.instance;
 	if (!q.rejected.count || instance < needed)
 		return needed;
 	lock = store_lock(st, "lock", LOCK_EX);
 	if (lock < 0)
 		return needed;
-	unlink(store_path(st, "rejected", path));
-	q = store_quarantine(st);
-	q.rejected = (struct rejections){ .count = 0 };
-	rc = quarantine_write(st, &q);
+	needed = quarantine_end_rejections(st, instance, label);
 	store_unlock(lock);
-	return rc ? needed : 0;
+	return needed;
+}
+
+static void quarantine_note_carried(struct store *st, const struct snapshot *s)
+{
+	const int lock = store_lock(st, "lock", LOCK_EX);
+	struct quarantine q;
+
+	if (lock < 0)
+		return;
+	q = store_quarantine(st);
+	rejections_add(&q.carried, s->instance, snapshot_digest(s));
+	quarantine_write(st, &q);
+	store_unlock(lock);
+}
+
+/*
+ * Returns -EILSEQ if the fetched file @s is known to be bad. A member may have carried a diverged
+ * state to a later instance. Only the whole file shows that, so record it for the next offer.
+ */
+int store_check_fetched(struct store *st, const struct snapshot *s)
+{
+	const struct quarantine q = store_quarantine(st);
+	uint64_t state;
+	int rc;
+
+	if (!quarantine_refuses(&q, snapshot_digest(s))) {
+		if (!q.diverged_state)
+			return 0;
+		rc = snapshot_state_digest(s, &state);
+		if (rc)
+			return store_error(st, rc, "read", "partial");
+		if (state != q.diverged_state)
+			return 0;
+		quarantine_note_carried(st, s);
+	}
+	return nl_error(st->nl, -EILSEQ, "the application has found that snapshot bad");
 }
 
 /*

@@ -482,15 +482,38 @@ uint64_t snapshot_peek(int fd)
 	return be64toh(t.instance);
 }
 
-/* Get a number that stands for the body. Copies have the same, also those without secrets. */
-uint64_t snapshot_digest(const struct snapshot *s)
+static uint64_t digest_of(const void *bytes, size_t length)
 {
 	uint8_t sum[SNAPSHOT_SUM];
 	uint64_t digest;
 
-	snapshot_sum(sum, s->index, s->blocks * SNAPSHOT_SUM);
+	snapshot_sum(sum, bytes, length);
 	memcpy(&digest, sum, sizeof(digest));
 	return be64toh(digest);
+}
+
+/* Get a number that stands for the body. Copies have the same, also those without secrets. */
+uint64_t snapshot_digest(const struct snapshot *s)
+{
+	return digest_of(s->index, s->blocks * SNAPSHOT_SUM);
+}
+
+/* Likewise for the state alone, 0 = it has no bytes. This reads the block in which it ends. */
+int snapshot_state_digest(const struct snapshot *s, uint64_t *digest)
+{
+	const uint64_t whole = s->state / SNAPSHOT_BLOCK, rest = s->state % SNAPSHOT_BLOCK;
+	uint8_t *bytes = malloc(SNAPSHOT_SUM + SNAPSHOT_BLOCK);
+	int rc = bytes ? 0 : -ENOMEM;
+
+	*digest = 0;
+	if (!rc && rest)
+		rc = snapshot_read_block(s, s->fd, whole, bytes + SNAPSHOT_SUM);
+	if (!rc && s->state) {
+		snapshot_sum(bytes, s->index, whole * SNAPSHOT_SUM);
+		*digest = digest_of(bytes, SNAPSHOT_SUM + rest);
+	}
+	free(bytes);
+	return rc;
 }
 
 void snapshot_close(struct snapshot *s)

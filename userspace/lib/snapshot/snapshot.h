@@ -114,6 +114,7 @@ int snapshot_open(struct snapshot *s, int fd);
 int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size);
 uint64_t snapshot_peek(int fd);
 uint64_t snapshot_digest(const struct snapshot *s);
+int snapshot_state_digest(const struct snapshot *s, uint64_t *digest);
 void snapshot_close(struct snapshot *s);
 size_t snapshot_block_length(const struct snapshot *s, uint64_t block);
 bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const void *bytes);
@@ -223,9 +224,10 @@ struct quarantine store_quarantine(const struct store *st);
 int store_quarantine_state(struct store *st, enum paxosnl_quarantine what,
 			   const struct label *label);
 int store_end_quarantine(struct store *st);
-bool store_keeps_rejected(const struct store *st, const struct quarantine *q);
+bool store_keeps_rejected(struct store *st);
 int store_reject(struct store *st, uint64_t digest, const struct label *label);
-uint64_t store_end_rejections(struct store *st, uint64_t instance);
+uint64_t store_end_rejections(struct store *st, uint64_t instance, const struct label *label);
+int store_check_fetched(struct store *st, const struct snapshot *s);
 int store_check_recall(struct store *st, uint64_t recalls);
 
 /* activity.c: what that service is doing */

@@ -168,7 +168,7 @@ static const struct {
 		"start a host that has the state, or stop the application and give it a copy of its newest files from any host; if there are none, restore a backup, or stop all clients and run \"paxosctl snapshot save %g instance N file FILE force\" with a state of the last decided instance; the last resort for paxos-kv is \"paxos-kv --import store.mdb\" into a new group",
 	},
 	[IS_REJECTED] = { "snapshot-rejected",
-		"wait while the service gets another; that needs the application on this host and on one with a sound state; if there is no such host, restore a backup; if the application is to stay down here, delete %d/rejected",
+		"wait while the service gets another; that needs the application on this host and on one with a sound state; if there is no such host, restore a backup; if the application is to stay down here, delete %d/rejected*",
 	},
 	[IS_QUARANTINED] = { "state-quarantined",
 		"follow the application's own remedy, if health shows one; otherwise make sure that another host has a sound state, then stop the application here, move its files away, and start it",

@@ -227,7 +227,7 @@ static void read_directory(struct store *st, struct health_facts *f)
 	if (node->application.request.exists || node->application.attached)
 		facts_read(st, node, FACTS_WORK);
 	f->later_format = store_is_later(st);
-	f->keeps_rejected = store_keeps_rejected(st, &node->quarantine);
+	f->keeps_rejected = store_keeps_rejected(st);
 }
 
 static void ask_members(struct health *h)

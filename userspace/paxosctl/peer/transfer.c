@@ -559,10 +559,10 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 /* Make @s the node's snapshot. The one that it replaces may have the sessions of the trim point. */
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s)
 {
-	const struct quarantine q = store_quarantine(st);
+	const int rc = store_check_fetched(st, s);
 
-	if (quarantine_refuses(&q, snapshot_digest(s)))
-		return nl_error(st->nl, -EILSEQ, "the application has found that snapshot bad");
+	if (rc)
+		return rc;
 	reader_keep_sessions(st, st->group.trim);
 	store_note_copy(st, s->instance);
 	return store_commit(st, t->file ? : "partial", s);
