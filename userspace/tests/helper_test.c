@@ -12,6 +12,7 @@
 #include "netlink/nl.h"
 #include "peer/transfer.h"
 #include "tap.h"
+#include "trim/trim.h"
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"
 #pragma GCC diagnostic ignored "-Wunused-parameter"
@@ -231,6 +232,33 @@ static void node_abstains_from_the_lead_only_during_a_rebuild(void)
 	check(abstains);
 }
 
+static int save_nothing(FILE *file, void *data)
+{
+	return 0;
+}
+
+/* No member answers. Without a log, only a state can keep the host from being erased. */
+static void host_with_a_bad_state_is_not_erased_unasked(void)
+{
+	const struct label label = { "", "" };
+	struct ctl ctl = { .nl = &handle };
+	struct snapshot s;
+	struct store st;
+
+	begin(PAXOS_TRIM_MANUAL);
+	check(!paxosnl_snapshot_save(&handle, "g", group.prefix, save_nothing, NULL));
+	check(!store_init(&st, &handle, "g") && !store_find(&st, &s));
+	check(!store_reject(&st, snapshot_digest(&s), &label));
+	snapshot_close(&s);
+	group.prefix = 0;
+	check(copies_allow_deletion(&ctl, "g", true) == EXIT_REFUSED);
+	deleted = false;	/* the wait has called poll() */
+	check(!system("rm \"$PAXOS_STATE_DIR\"/g.node1/rejected"));
+	check(copies_allow_deletion(&ctl, "g", true) == EXIT_DONE);
+	check(!store_quarantine_state(&st, PAXOSNL_STATE_DAMAGED, &label));
+	check(copies_allow_deletion(&ctl, "g", true) == EXIT_REFUSED);
+}
+
 int main(void)
 {
 	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1))
@@ -241,5 +269,6 @@ int main(void)
 	run(save_during_a_trim_keeps_the_sessions_of_the_trim_point);
 	run(snapshot_of_a_later_version_ends_the_helper);
 	run(node_abstains_from_the_lead_only_during_a_rebuild);
+	run(host_with_a_bad_state_is_not_erased_unasked);
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }

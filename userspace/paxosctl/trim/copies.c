@@ -163,7 +163,8 @@ static int copies_read_own(struct copies *c)
 	struct trim_view v;
 
 	store_view(&c->st, &v, NULL);
-	c->heirs.has_state = v.damaged || trim_has_state(&v);
+	c->heirs.has_state = v.damaged || trim_has_state(&v) || store_keeps_rejected(&c->st) ||
+			     store_quarantine(&c->st).state;
 	if (v.file == FILE_ABSENT ? store_is_empty(&c->st) :
 				    v.file != FILE_UNREADABLE && c->st.group.has_identity)
 		return EXIT_DONE;
