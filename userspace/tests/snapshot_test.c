@@ -13,6 +13,7 @@
 #include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/statvfs.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -22,6 +23,7 @@
 #include "netlink/nl.h"
 #include "peer/record.h"
 #include "peer/transfer.h"
+#include "scrub/files.h"
 #include "snapshot/condition.h"
 #include "tap.h"
 #include "trim/trim.h"
@@ -121,6 +123,17 @@ int fstatvfs(int fd, struct statvfs *fs)
 	if (disk_room)
 		fs->f_bavail = disk_room - (uint64_t)lseek(fd, 0, SEEK_END);
 	return 0;
+}
+
+static unsigned int failing_reads;
+
+ssize_t pread(int fd, void *bytes, size_t length, off_t at)
+{
+	if (!failing_reads)
+		return preadv(fd, &(struct iovec){ bytes, length }, 1, at);
+	failing_reads--;
+	errno = EIO;
+	return -1;
 }
 
 static void begin(void)
@@ -854,6 +867,19 @@ static void divergence_leaves_the_snapshot_of_another_log(void)
 	check(instance_in("snapshot") == 1 && open_file("diverged") < 0);
 }
 
+static void scrub_reads_an_unreadable_index_again(void)
+{
+	struct scrub_job job = { .requested = true };
+	struct store st;
+
+	begin();
+	save_next(&st);
+	failing_reads = 1;
+	check(scrub_files(&st, &job) && !failing_reads && !job.pass.damaged && saved());
+	failing_reads = 2;
+	check(scrub_files(&st, &job) && job.pass.damaged && !saved());
+}
+
 static void transfer_needs_the_key_and_finds_each_change(void)
 {
 	static const size_t tagged[] = { 1, 20, 40, 50, 60, 1000 };
@@ -1422,6 +1448,7 @@ int main(void)
 	run(divergence_is_recorded_at_the_second_try);
 	run(rejected_snapshot_counts_without_its_record);
 	run(divergence_leaves_the_snapshot_of_another_log);
+	run(scrub_reads_an_unreadable_index_again);
 	run(transfer_needs_the_key_and_finds_each_change);
 	run(encrypted_transfer_finds_each_change);
 	run(source_that_encrypts_sends_nothing_in_the_clear);

@@ -165,6 +165,18 @@ static int set_aside(struct store *st, enum scrub_file file, struct snapshot *s)
 	return rc;
 }
 
+/* Like a block, the index gets a second try. */
+static int open_patiently(struct snapshot *s, int fd)
+{
+	const int rc = snapshot_open(s, fd);
+
+	if (!is_damage(rc))
+		return rc;
+	free(s->index);
+	usleep(REREAD_PAUSE);
+	return snapshot_open(s, fd);
+}
+
 /* Returns 0, also for damage, or a negative errno. */
 static int scrub_file(struct store *st, enum scrub_file file, struct scrub_job *job)
 {
@@ -176,7 +188,7 @@ static int scrub_file(struct store *st, enum scrub_file file, struct scrub_job *
 
 	if (fd < 0)
 		return errno == ENOENT ? 0 : store_error(st, -errno, "open", files[file].name);
-	rc = snapshot_open(&s, fd);
+	rc = open_patiently(&s, fd);
 	/* The file of another log is not this node's to judge, and no remedy may delete it. */
 	if (!rc && base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, &s) != -ESTALE)
 		rc = file == SCRUB_SNAPSHOT ? verify_resuming(&s, job) :
