@@ -209,6 +209,22 @@ def test_application_with_positions_replaces_each_of_its_files():
         assert '"sessions", "durable", "snapshot"' in health()[1]
 
 
+def test_position_is_no_repair_of_a_snapshot():
+    with Sandbox(1) as group:
+        log = stored_log(group)
+        log.save()
+        log.close()
+        flip(file('snapshot'), 1)
+        assert results(begin_scrub())[:2] == (2, 'damaged')
+        said = ctl('group', 'scrub', 'demo')[1]
+        assert 'snapshots: intact: no file has replaced' in said and 'repaired' not in said, said
+        said = health()[1]
+        assert 'no snapshot has replaced it yet' in said and 'no-sessions' not in said, said
+        stored_log(group).save()
+        assert 'earlier damage was repaired' in ctl('group', 'scrub', 'demo')[1]
+        assert 'no snapshot has replaced' not in health()[1]
+
+
 def test_other_error_is_no_damage_and_no_success():
     with Sandbox(1):
         assert results(begin_scrub()) == (0, 'absent', 'absent')

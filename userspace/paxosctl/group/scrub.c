@@ -132,6 +132,8 @@ static void look_at_journal(struct part *p, struct store *st, uint64_t latest)
 static void end_snapshots(struct part *p, struct store *st, struct scrub_pass *pass)
 {
 	const enum scrub_file first = pass->damaged ? __builtin_ctzll(pass->damaged) : SCRUB_FILES;
+	const unsigned int unreplaced = scrub_find_unreplaced(st);
+	const enum result rest = pass->done ? INTACT : ABSENT;
 	struct node_facts f;
 
 	facts_read_log(st, &f, NULL);
@@ -146,11 +148,16 @@ static void end_snapshots(struct part *p, struct store *st, struct scrub_pass *p
 	else if (f.damaged)
 		part_end(p, DAMAGED, "no snapshot has replaced %s/%s yet", st->dir,
 			 scrub_aside_name(SCRUB_SNAPSHOT));
+	else if (store_keeps_rejected(st))
+		part_end(p, DAMAGED,
+			 "the application has rejected a snapshot, and has no replacement yet");
 	else if (*pass->error)
 		part_end(p, NOT_CHECKED, "%s", printable(pass->error));
+	else if (unreplaced)
+		part_end(p, rest, "no file has replaced %s/%s yet", st->dir,
+			 scrub_aside_name(__builtin_ctz(unreplaced)));
 	else
-		part_end(p, pass->done ? INTACT : ABSENT, "%s",
-			 scrub_find_aside(st) ? "earlier damage was repaired" : "");
+		part_end(p, rest, "%s", scrub_find_aside(st) ? "earlier damage was repaired" : "");
 }
 
 static void look_at_snapshots(struct part *p, struct store *st, uint64_t latest)

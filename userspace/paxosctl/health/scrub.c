@@ -21,7 +21,7 @@ static void tell_unreplaced(struct health *h)
 
 static void tell_damage(struct health *h, unsigned int aside)
 {
-	const bool is_unreplaced = h->facts.node.damaged;
+	const bool is_unreplaced = scrub_find_unreplaced(&h->st) >> SCRUB_SNAPSHOT & 1;
 	const size_t before = h->count;
 	char names[64] = "";
 	enum scrub_file file;
@@ -34,7 +34,8 @@ static void tell_damage(struct health *h, unsigned int aside)
 		      is_unreplaced ? ", and no snapshot has replaced it yet" : "");
 	if (is_unreplaced && h->count > before)
 		h->finding[before].remedy = KEEP_FILE;
-	if (is_unreplaced)
+	/* A durable position stands in for the snapshot. */
+	if (h->facts.node.damaged)
 		tell_unreplaced(h);
 }
 

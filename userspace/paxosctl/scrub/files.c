@@ -51,6 +51,18 @@ unsigned int scrub_find_aside(const struct store *st)
 	return found;
 }
 
+/* Get those bits of scrub_find_aside() whose file is still missing. */
+unsigned int scrub_find_unreplaced(const struct store *st)
+{
+	unsigned int found = scrub_find_aside(st), file;
+	char path[PATH_MAX];
+
+	for (file = 0; file < SCRUB_FILES; file++)
+		if (!access(store_path(st, files[file].name, path), F_OK))
+			found &= ~(1u << file);
+	return found;
+}
+
 /* A direct read passes on the block layer's errors for a bad medium and for bad integrity data. */
 static bool is_damage(int error)
 {

@@ -51,6 +51,7 @@ struct scrub_job {
 const char *scrub_file_name(enum scrub_file file);
 const char *scrub_aside_name(enum scrub_file file);
 unsigned int scrub_find_aside(const struct store *st);
+unsigned int scrub_find_unreplaced(const struct store *st);
 bool scrub_files(struct store *st, struct scrub_job *job);
 
 /* record.c */
