@@ -800,6 +800,24 @@ static void carried_copy_of_a_diverged_snapshot_is_refused(void)
 	check(!transfer(&(struct line){ .blocks = 0 }) && saved() == 3);
 }
 
+static void idle_state_that_is_older_than_the_divergence_returns(void)
+{
+	struct store st;
+	uint64_t upto;
+
+	begin();
+	save_next(&st);
+	check(!transfer(&(struct line){ .blocks = 0 }) && !store_init(&st, nl, "g"));
+	check(!store_quarantine_state(&st, PAXOSNL_STATE_DIVERGED, &own_label));
+	for (upto = 2; upto <= 4; upto++) {
+		group.node = 1;
+		append(PAXOS_KIND_CLOSE, 7 + upto, upto);
+		check(!store_init(&st, nl, "g") && carry_state(&st, &upto, false) == 1);
+		check(transfer(&(struct line){ .blocks = 0 }) == (upto < 4 ? -EILSEQ : 0));
+	}
+	check(saved() == 4);
+}
+
 static void first_and_newest_rejected_snapshots_stay_until_replaced(void)
 {
 	struct store st;
@@ -1443,6 +1461,7 @@ int main(void)
 	run(transfer_ends_when_the_source_has_diverged);
 	run(receiver_does_not_keep_its_diverged_snapshot_again);
 	run(carried_copy_of_a_diverged_snapshot_is_refused);
+	run(idle_state_that_is_older_than_the_divergence_returns);
 	run(first_and_newest_rejected_snapshots_stay_until_replaced);
 	run(only_its_application_ends_a_rejection_at_a_decided_instance);
 	run(divergence_is_recorded_at_the_second_try);

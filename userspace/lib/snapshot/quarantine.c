@@ -16,6 +16,7 @@
 #include "snapshot.h"
 
 #define QUARANTINE	"quarantine"
+#define CARRIED_MAX	2	/* refused snapshots with the state of a diverged one */
 
 /* Each may be the last copy of a state: the first rejected snapshot, and the newest other one. */
 enum { REJECTED_FIRST, REJECTED_LAST, REJECTED_FILES };
@@ -127,6 +128,7 @@ static int quarantine_diverged(struct store *st, struct quarantine *q)
 	q->recalls++;
 	if (quarantine_open(st, "diverged", &s)) {
 		q->diverged = snapshot_digest(&s);
+		q->carried = (struct rejections){ .count = 0 };
 		snapshot_state_digest(&s, &q->diverged_state);
 	}
 	snapshot_close(&s);
@@ -334,6 +336,7 @@ static void quarantine_note_carried(struct store *st, const struct snapshot *s)
 /*
  * Returns -EILSEQ if the fetched file @s is known to be bad. A member may have carried a diverged
  * state to a later instance. Only the whole file shows that, so record it for the next offer.
+ * But that snapshot may be older than the fault, and an idle member then saves the same bytes anew.
  */
 int store_check_fetched(struct store *st, const struct snapshot *s)
 {
@@ -342,7 +345,7 @@ int store_check_fetched(struct store *st, const struct snapshot *s)
 	int rc;
 
 	if (!quarantine_refuses(&q, snapshot_digest(s))) {
-		if (!q.diverged_state)
+		if (!q.diverged_state || q.carried.count >= CARRIED_MAX)
 			return 0;
 		rc = snapshot_state_digest(s, &state);
 		if (rc)
