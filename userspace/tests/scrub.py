@@ -296,6 +296,7 @@ def test_result_from_before_a_restart_answers_no_request():
     with Sandbox(1) as group:
         log = stored_log(group)
         log.scrub()
+        log.sync()      # the step in which the node learns that this application scrubs
         command = begin_scrub()
         request = next_request(log, 0)
         log.scrub(ScrubResult.INTACT, request)
