@@ -356,7 +356,7 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 		node->old = true;
 	}
 	show_batches(sim, d, cut || node->old);
-	if (!cut && !node->old)
+	if (!cut && !node->old && !sim->unchecked)
 		durable_restored(sim, node);
 	sim_note(sim, "node %u starts with its journal: batch %llu, prefix %llu", node->id,
 		 (unsigned long long)node->core.batch, (unsigned long long)node->core.log.prefix);
