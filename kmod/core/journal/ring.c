@@ -208,7 +208,7 @@ void paxos_ring_rewind(struct paxos_ring *ring, struct paxos_ring_reader *reader
  */
 int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 {
-	const char *why = "this is no journal: make one with \"paxosctl journal create\"";
+	const char *why = "this is no journal: check the path";
 	struct paxos_journal_super w;
 	int i, err, unreadable = 0;
 

@@ -4,13 +4,8 @@
  * anybody whether it has a log of the group, but not which one. Over UDP, its kernel answers only a
  * member, but says more, and needs no service. So a volatile learner, the probe, asks too.
  */
-#include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
-#include <signal.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "cluster/cluster.h"
 #include "config/leftover.h"
@@ -24,14 +19,14 @@
 /**
  * struct probe - the probe, and what it has heard last
  * @r: the restore
- * @name: name of its group in the kernel
+ * @group: its group in the kernel
  * @restored: it has the identity of the restored group
  * @started: a member that has a log, and may not run the restored group; 0 = none
  * @quiet: when there last was no such member, in ms since the probe's start
  */
 struct probe {
 	struct restore *r;
-	char name[PAXOS_NAME_MAX + 1];
+	struct leftover_probe group;
 	bool restored;
 	uint32_t started;
 	uint64_t quiet;
@@ -163,31 +158,15 @@ bool probe_is_restored(struct restore *r, const char *name, const struct paxosnl
 static int probe_add(struct probe *p, const struct stored *s, uint32_t node)
 {
 	struct group_spec spec = s->spec;
-	struct ctl *ctl = p->r->ctl;
-	struct paxosnl_member member;
-	uint32_t i;
 	int rc;
 
-	spec.group.name = p->name;
 	spec.group.node = node;
 	spec.group.local = s->member[node - 1].address;
 	if (is_own_public(p->r, &spec.group.local))
 		restore_bind(p->r, &spec);
-	spec.group.quorum_1 = 0;
-	spec.group.quorum_2 = 0;
-	spec.group.quorum_fast = 0;
-	spec.group.role = PAXOS_ROLE_LEARNER;
-	spec.group.store = PAXOS_STORE_VOLATILE;
-	spec.group.journal_file = NULL;
-	rc = device_choose_vrf(&spec.group.local, &spec.path) ? : group_create(ctl, &spec);
+	rc = device_choose_vrf(&spec.group.local, &spec.path) ? :
+	     leftover_add_probe(p->r->ctl, &p->group, &spec, s->member);
 	explicit_bzero(&spec, sizeof(spec));
-	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
-		member = s->member[i];
-		member.group = p->name;
-		member.role = PAXOS_ROLE_LEARNER;
-		if (member.node && member.node != node && paxosnl_member_new(ctl->nl, &member))
-			rc = fail_kernel(ctl->nl, "cannot ask node %u", member.node);
-	}
 	return rc;
 }
 
@@ -211,7 +190,7 @@ static bool probe_is_mistaken(const struct probe *p)
 	const struct restore *r = p->r;
 	const uint32_t old = host_node(&r->old, &r->known);
 
-	return !r->force && (!old || old == r->node) && host_is_mistaken(r->ctl, p->name);
+	return !r->force && (!old || old == r->node) && host_is_mistaken(r->ctl, p->group.name);
 }
 
 /* With @silence, all that are not empty must be silent. Otherwise wait for the restored group. */
@@ -220,16 +199,16 @@ static int probe_look(struct probe *p, bool silence, uint64_t waited)
 	struct restore *r = p->r;
 	struct paxosnl_group group;
 
-	if (paxosnl_group_get(r->ctl->nl, p->name, &group))
+	if (paxosnl_group_get(r->ctl->nl, p->group.name, &group))
 		return fail_kernel(r->ctl->nl, "cannot ask the other hosts");
 	if (probe_is_mistaken(p)) {
 		fail("this host is not node %u, because it gets that node's datagrams: name the node that has its public address",
 		     group.node);
 		return EXIT_REFUSED;
 	}
-	p->restored = !silence && probe_is_restored(r, p->name, &group);
+	p->restored = !silence && probe_is_restored(r, p->group.name, &group);
 	p->started = 0;
-	if (paxosnl_member_dump(r->ctl->nl, p->name, probe_member_cb, p))
+	if (paxosnl_member_dump(r->ctl->nl, p->group.name, probe_member_cb, p))
 		return fail_kernel(r->ctl->nl, "cannot ask the other hosts");
 	if (!p->started && group.key_missing && !p->restored && !r->force)
 		p->started = (uint32_t)__builtin_ctzll(group.key_missing) + 1;
@@ -255,47 +234,18 @@ static int probe_look(struct probe *p, bool silence, uint64_t waited)
 	return EXIT_UNKNOWN;
 }
 
-/*
- * The kernel keeps a probe whose command is killed, and the old group would take it for this host.
- * So a process of its own deletes it when @ends[1] is closed. That process shares stored_lock(), so
- * it cannot delete the probe of the next run. Returns its id, or -1 after an error.
- */
-static pid_t probe_guard(const struct probe *p, int ends[2])
-{
-	const pid_t child = pipe2(ends, O_CLOEXEC) ? -1 : fork();
-	struct paxosnl *nl;
-	sigset_t all;
-	char byte;
-
-	if (child)
-		return child > 0 ? child : -fail("cannot make a process: %s", strerror(errno));
-	sigfillset(&all);
-	sigprocmask(SIG_SETMASK, &all, NULL);
-	setsid();
-	close(ends[1]);
-	_exit(read(ends[0], &byte, 1) || paxosnl_open(&nl) || paxosnl_group_del(nl, p->name));
-}
-
 static int probe_ask(struct restore *r, const struct stored *s, uint32_t node, bool silence)
 {
 	struct probe p = { .r = r };
-	int ends[2] = { -1, -1 }, rc;
-	uint64_t begun;
-	pid_t guard;
+	int rc = leftover_begin_probe(&p.group, r->name) ? : probe_add(&p, s, node);
+	const uint64_t begun = now_ms();
 
-	leftover_probe(r->name, p.name);
-	guard = probe_guard(&p, ends);
-	rc = guard < 0 ? EXIT_USAGE : probe_add(&p, s, node);
-	begun = now_ms();
 	while (!rc && (rc = probe_look(&p, silence, now_ms() - begun)) == GO_ON) {
 		progress_show("asking the other hosts", 0, 0, NULL);
 		poll(NULL, 0, 100);
 		rc = EXIT_DONE;
 	}
-	close(ends[0]);
-	close(ends[1]);
-	if (guard > 0)
-		waitpid(guard, NULL, 0);
+	leftover_end_probe(&p.group);
 	return rc;
 }
 

@@ -195,6 +195,8 @@ static int await_step(struct await *a)
 		return fail_kernel(a->ctl->nl, "group \"%s\"", a->name);
 	if (group.state == PAXOS_STATE_FAILED)
 		return group_wait(a->ctl, a->name, PAXOS_STATE_READING, &group);
+	if (a->flags & AWAIT_TRY && group_cause(a->ctl->nl, &group) == PAXOS_CAUSE_JOURNAL_BAD)
+		return AWAIT_OLD;
 	other_key = group.key_missing & s.silent;
 	if (other_key && !s.started &&
 	    (group.state == PAXOS_STATE_CONFIGURED || group.state == PAXOS_STATE_STARTING))

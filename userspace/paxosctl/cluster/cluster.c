@@ -314,11 +314,14 @@ static const struct command commands[] = {
 	  "       perhaps with :PORT. Copy the file to each host for \"cluster join\".\n"
 	  "       encrypt: the values on the network can be read only with the key." },
 	{ "join", cluster_join,
-	  "join FILE [ journal PATH [ replace ] ] [ node N [ local ADDR ] ] [ wait ]\n"
-	  "                        [ alone ] [ timeout MS ]\n"
+	  "join { FILE | NAME } [ journal PATH ] [ replace [ overwrite ] [ winner N ] ]\n"
+	  "                        [ node N [ local ADDR ] ] [ wait ] [ alone ] [ timeout MS ]\n"
 	  "       Make a journal, store the configuration, and enable the service. A new group\n"
-	  "       starts when its last host joins.\n"
-	  "       replace: give up this host's journal for an empty one at PATH.\n"
+	  "       starts when its last host joins. NAME is enough on a host that has the group.\n"
+	  "       journal: the place of a new journal, or the new name of this host's device.\n"
+	  "       replace: give up this host's journal for an empty one. A file is kept under\n"
+	  "       another name. overwrite: a device may be erased for that.\n"
+	  "       winner: the logs have diverged; give up the snapshots too, for node N's log.\n"
 	  "       wait: wait for the other hosts of a new group. alone: found a group of one.\n"
 	  "       node: this host's node; needed if the file has its public address behind NAT." },
 	{ "status", cluster_status,

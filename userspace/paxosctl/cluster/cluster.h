@@ -7,8 +7,21 @@
 
 #include "config/stored.h"
 #include "util/paxosctl.h"
+#include "verdict.h"
 
 #define CLUSTER_TIMEOUT	120000u	/* ms that a command waits for the other hosts */
+
+/**
+ * struct replacement - the operator's words for "cluster join"
+ * @replace: give up the journal
+ * @overwrite: even if it is on a device, where it cannot be kept
+ * @winner: give up the snapshots too, for the log of this node; 0 = the logs are equal
+ */
+struct replacement {
+	bool replace;
+	bool overwrite;
+	uint32_t winner;
+};
 
 /* cluster.c */
 
@@ -41,9 +54,11 @@ void file_print(struct print *p, const char *path);
 #define AWAIT_LEAVE	2u	/* succeed if the group is new, and some hosts do not answer */
 #define AWAIT_REFUSE	4u	/* fail if the hosts that answer give this node no identity */
 #define AWAIT_PROMOTE	8u	/* make this node a voter if it is a learner */
+#define AWAIT_TRY	16u	/* return AWAIT_OLD if a member finds the journal old */
 
 #define AWAIT_OTHER_KEY	(-2)	/* not an exit code; only with AWAIT_REFUSE */
 #define AWAIT_MISTAKEN	(-3)	/* likewise, see host_is_mistaken() */
+#define AWAIT_OLD	(-4)
 
 int await_node(struct ctl *ctl, const char *name, unsigned int flags, uint32_t timeout);
 
@@ -76,6 +91,7 @@ int cluster_join(struct ctl *ctl, int argc, char **argv);
 
 /* Is the journal a device that is not attached? This waits for no disk. */
 bool disk_is_detached(const char *journal);
+int disk_fail_detached(const char *journal);
 
 /* Refuse a place for a new journal that is not mounted, or that the service could not use. */
 int disk_check_place(struct ctl *ctl, const char *journal);
@@ -90,7 +106,38 @@ int disk_check_directory(const char *name);
  * Give the stored node @s an empty journal at @path, and stop it. The old journal is neither read
  * nor changed. The caller holds stored_lock().
  */
-int disk_replace(struct ctl *ctl, struct stored *s, const char *path);
+int disk_replace(struct ctl *ctl, struct stored *s, const char *path, const struct replacement *r);
+
+/* adopt.c */
+
+/* The settings that adopt_device() has replaced. */
+struct adopted {
+	char before[PATH_MAX];	/* the journal's earlier path, empty = nothing is changed */
+	struct device_stamp stamp;
+};
+
+/* Is @path a device with some journal of the stored node @s? */
+bool adopt_is_meant(const struct stored *s, const char *path);
+
+/* Store @path as the new name of the journal of @s. The caller holds stored_lock(). */
+int adopt_device(struct ctl *ctl, struct stored *s, const char *path, struct adopted *a);
+int adopt_undo(struct ctl *ctl, const char *name, const struct adopted *a);
+
+/* others.c */
+
+/* Refuse unless the other hosts can spare the journal of @s. The caller holds stored_lock(). */
+int others_allow(struct ctl *ctl, const struct stored *s, enum requirement need, uint32_t winner);
+
+/* replace.c; the caller holds stored_lock() */
+
+/* Give the stored node @s an empty journal at the same path, unless its journal works. */
+int replace_in_place(struct ctl *ctl, struct stored *s, const struct replacement *r);
+
+/* Refuse if the losing log still runs here. @keeps is set if a new journal runs already. */
+int replace_check_winner(struct ctl *ctl, const struct stored *s, uint32_t winner, bool *keeps);
+
+/* Check the winner's side, and set the node's snapshots aside. */
+int replace_yield(struct ctl *ctl, struct stored *s, uint32_t winner);
 
 /* move.c */
 

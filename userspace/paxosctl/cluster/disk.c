@@ -24,12 +24,22 @@ bool disk_is_detached(const char *journal)
 	       errno == ENOENT;
 }
 
+int disk_fail_detached(const char *journal)
+{
+	return fail("the journal's device \"%s\" is gone: attach it, or add \"journal PATH\" with its new name, or with a blank device if it is lost",
+		    journal);
+}
+
 int disk_check_place(struct ctl *ctl, const char *journal)
 {
-	const int rc = mount_check(journal);
+	int rc = mount_check(journal);
 
 	/* With another directory, the service is not the unit. */
-	return rc || getenv("PAXOS_CONFIG_DIR") ? rc : mount_check_lasting(ctl, journal);
+	if (!rc && !getenv("PAXOS_CONFIG_DIR"))
+		rc = mount_check_lasting(ctl, journal);
+	if (!rc)
+		mount_warn_of_name(ctl, journal);
+	return rc;
 }
 
 static struct disk_result probe_open_journal(const void *data)
@@ -153,11 +163,12 @@ static bool has_other_voter(const struct stored *s)
 }
 
 /* A node that does not run cannot tell whether the others have a quorum. */
-static int check_spare(struct ctl *ctl, const struct stored *s, bool *runs)
+static int check_spare(struct ctl *ctl, const struct stored *s)
 {
 	const char *name = s->spec.name;
 	struct census c = { ctl->nl, name };
-	const int rc = cluster_find(ctl, name, &c.group, runs);
+	bool runs;
+	const int rc = cluster_find(ctl, name, &c.group, &runs);
 
 	if (rc)
 		return rc;
@@ -166,7 +177,7 @@ static int check_spare(struct ctl *ctl, const struct stored *s, bool *runs)
 		     name);
 		return EXIT_REFUSED;
 	}
-	if (!*runs || !c.group.has_identity)
+	if (!runs || !c.group.has_identity)
 		return EXIT_DONE;
 	if (!census_look(&c))
 		census_ask_journals(&c, c.facts.present.nodes | c.facts.pending.nodes);
@@ -179,6 +190,16 @@ static int check_spare(struct ctl *ctl, const struct stored *s, bool *runs)
 	return EXIT_REFUSED;
 }
 
+static int check_others(struct ctl *ctl, struct stored *s, const struct replacement *r)
+{
+	int rc;
+
+	if (r->winner)
+		return replace_yield(ctl, s, r->winner);
+	rc = check_spare(ctl, s);
+	return rc || r->replace || !s->founded ? rc : others_allow(ctl, s, NEED_QUORUM, 0);
+}
+
 /* A job of the service that hangs on the old disk blocks the jobs for the new one. */
 static void note_hung_service(struct ctl *ctl, const char *name)
 {
@@ -189,12 +210,16 @@ static void note_hung_service(struct ctl *ctl, const char *name)
 }
 
 /* Do not wait until the kernel has closed the old journal, because its disk may hang. */
-static int switch_journal(struct ctl *ctl, struct stored *s, const char *path, bool runs)
+static int switch_journal(struct ctl *ctl, struct stored *s, const char *path)
 {
 	const char *name = s->spec.name;
 	char old[PATH_MAX];
-	int rc = runs ? group_remove(ctl, name, NULL) : EXIT_DONE;
+	struct paxosnl_group group;
+	bool runs;
+	int rc = cluster_find(ctl, name, &group, &runs);
 
+	if (!rc && runs)
+		rc = group_remove(ctl, name, NULL);
 	if (rc)
 		return rc;
 	memcpy(old, s->spec.journal, sizeof(old));
@@ -213,17 +238,20 @@ static int switch_journal(struct ctl *ctl, struct stored *s, const char *path, b
  *
  * The configuration changes last, so the node keeps the old journal if the new one cannot be made.
  */
-int disk_replace(struct ctl *ctl, struct stored *s, const char *path)
+int disk_replace(struct ctl *ctl, struct stored *s, const char *path, const struct replacement *r)
 {
 	const uint64_t log_size = group_log_size(&s->spec.group);
-	bool made = false, runs;
-	int rc = disk_check_place(ctl, path) ? : journal_check_unused(path, log_size) ? :
-		 journal_provide(path, log_size, &made);
+	bool made = false, keeps = false;
+	int rc = r->winner ? replace_check_winner(ctl, s, r->winner, &keeps) : EXIT_DONE;
 
+	if (rc || keeps)
+		return rc;
+	rc = disk_check_place(ctl, path) ? : journal_check_unused(path, log_size) ? :
+	     journal_provide(path, log_size, &made);
 	if (rc)
 		return rc;
-	rc = check_spare(ctl, s, &runs);
+	rc = check_others(ctl, s, r);
 	if (rc && made)
 		unlink(path);
-	return rc ? : switch_journal(ctl, s, path, runs);
+	return rc ? : switch_journal(ctl, s, path);
 }

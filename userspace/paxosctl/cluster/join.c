@@ -5,6 +5,7 @@
  * The file counts only on a host that has no configuration of the group. After that the stored
  * configuration counts, because its key and its hosts may be newer.
  */
+#include <errno.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,7 +26,8 @@
  * @node: this host's node, 0 = find it
  * @local: its private address, NULL = find it if needed
  * @journal: path of its journal, empty = the default
- * @replace: the operator gives up a stored journal that has another path
+ * @words: what the operator gives up
+ * @adopted: the stored journal has got the name @journal
  * @fresh: this run has stored the configuration
  * @kept: the host had the key before
  * @made: this run has made the journal's file
@@ -34,7 +36,8 @@ struct join {
 	uint32_t node;
 	const char *local;
 	char journal[PATH_MAX];
-	bool replace;
+	struct replacement words;
+	struct adopted adopted;
 	bool fresh;
 	bool kept;
 	bool made;
@@ -103,7 +106,7 @@ static int choose_node(struct ctl *ctl, struct stored *s, struct join *j)
 	if (!*j->journal)
 		cluster_journal(name, j->journal);
 	rc = disk_check_place(ctl, j->journal);
-	if (!rc && j->replace)
+	if (!rc && j->words.replace)
 		rc = journal_check_unused(j->journal, group_log_size(&s->spec.group));
 	if (rc)
 		return rc;
@@ -136,7 +139,19 @@ static bool has_other_journal(const struct stored *own, const struct join *j)
 static bool replaces_journal(const struct stored *own, const struct join *j)
 {
 	return has_other_journal(own, j) && *own->spec.journal &&
-	       (j->replace || disk_is_detached(own->spec.journal));
+	       (j->words.replace || disk_is_detached(own->spec.journal));
+}
+
+static bool adopts_journal(const struct stored *own, const struct join *j)
+{
+	return has_other_journal(own, j) && *own->spec.journal && !j->words.replace &&
+	       adopt_is_meant(own, j->journal);
+}
+
+/* With the stored path and no winner, "replace" repeats a switch to that path. */
+static bool replaces_in_place(const struct join *j)
+{
+	return j->words.replace && (!*j->journal || j->words.winner);
 }
 
 /* Replace the group file @s by the stored configuration, which must be of the same node. */
@@ -158,7 +173,8 @@ static int read_own(struct stored *s, const struct join *j)
 	else if (node && node != own.spec.group.node)
 		fail("this host has a group \"%s\" with another node, %u: add \"node %u\" to go on as that node",
 		     name, own.spec.group.node, own.spec.group.node);
-	else if (has_other_journal(&own, j) && !replaces_journal(&own, j))
+	else if (has_other_journal(&own, j) && !replaces_journal(&own, j) &&
+		 !adopts_journal(&own, j))
 		fail("this host has a group \"%s\" with another journal, \"%s\": leave out \"journal\" to go on with that one%s",
 		     name, own.spec.journal,
 		     *own.spec.journal ? ", or add \"replace\" if it is lost for good" : "");
@@ -195,8 +211,7 @@ static int provide_journal(struct ctl *ctl, const struct stored *s, struct join 
 	if (runs && group.state != PAXOS_STATE_FAILED)
 		return EXIT_DONE;
 	if (!rc && !j->fresh && disk_is_detached(s->spec.journal))
-		return fail("the journal's device \"%s\" is gone: attach it, or add \"journal PATH\" with the name of its replacement",
-			    s->spec.journal);
+		return disk_fail_detached(s->spec.journal);
 	rc = rc ? : mount_check(s->spec.journal);
 	if (!rc && runs)
 		rc = remove_failed(ctl, s->spec.name);
@@ -327,10 +342,18 @@ static int enable_service(struct ctl *ctl)
 	return fail("cannot enable paxosd.service: %s", said);
 }
 
-static int replace_journal(struct ctl *ctl, struct stored *s, const struct join *j)
+static int choose_journal(struct ctl *ctl, struct stored *s, struct join *j)
 {
-	const int rc = disk_replace(ctl, s, j->journal);
+	int rc;
 
+	if (adopts_journal(s, j))
+		return adopt_device(ctl, s, j->journal, &j->adopted);
+	if (has_other_journal(s, j))
+		rc = disk_replace(ctl, s, j->journal, &j->words);
+	else if (replaces_in_place(j))
+		rc = replace_in_place(ctl, s, &j->words);
+	else
+		return provide_journal(ctl, s, j);
 	/* The old journal may have had a log. */
 	if (!rc)
 		mark_drop(s->spec.name);
@@ -347,9 +370,7 @@ static int install(struct ctl *ctl, struct stored *s, struct join *j)
 		return EXIT_USAGE;
 	rc = cluster_tidy(ctl, name) ? : replace_untried_key(ctl, s, j) ? :
 	     stored_exists(name) ? read_own(s, j) : store_first(ctl, s, j);
-	if (!rc)
-		rc = has_other_journal(s, j) ? replace_journal(ctl, s, j) :
-					       provide_journal(ctl, s, j);
+	rc = rc ? : choose_journal(ctl, s, j);
 	/* The lost journal may have had a log. */
 	if (j->made && !j->fresh)
 		mark_drop(name);
@@ -455,6 +476,37 @@ static int check_disk(struct ctl *ctl, const char *name, const struct join *j)
 					    disk_check_journal(ctl, &own);
 }
 
+/* A host that has the group needs no file, which it could not get while all hosts are down. */
+static int read_file_or_name(const char *word, struct stored *s)
+{
+	struct stat status;
+	int rc;
+
+	if (strchr(word, '/') || !strcmp(word, "-") || stored_is_hidden(word) ||
+	    (stat(word, &status) ? errno != ENOENT : !S_ISDIR(status.st_mode)))
+		return stored_read_shared(word, s);
+	if (!*word || !stored_exists(word))
+		return fail("there is no file \"%s\", and this host has no group \"%s\"",
+			    word, word);
+	rc = stored_read(word, s);
+	if (!rc && !s->founded)
+		return fail("group \"%s\" has not started on this host: give the group file in place of its name",
+			    word);
+	return rc;
+}
+
+static int check_words(const char *name, const struct join *j)
+{
+	if (!j->words.replace && (j->words.overwrite || j->words.winner))
+		return fail("\"overwrite\" and \"winner\" work only with \"replace\"");
+	if (j->words.overwrite && *j->journal)
+		return fail("\"overwrite\" is for the stored journal, so it excludes \"journal\"");
+	if (replaces_in_place(j) && !stored_exists(name))
+		return fail("this host has no group \"%s\", so there is no journal to replace",
+			    name);
+	return EXIT_DONE;
+}
+
 int cluster_join(struct ctl *ctl, int argc, char **argv)
 {
 	bool wait = false, alone = false, founded;
@@ -463,7 +515,9 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 	struct join j = { .node = 0 };
 	struct arg args[] = {
 		{ "journal", ARG_PATH, j.journal },
-		{ "replace", ARG_FLAG, &j.replace },
+		{ "replace", ARG_FLAG, &j.words.replace },
+		{ "overwrite", ARG_FLAG, &j.words.overwrite },
+		{ "winner", ARG_U32, &j.words.winner, false, 1, PAXOS_NODE_MAX },
 		{ "node", ARG_U32, &j.node, false, 1, PAXOS_NODE_MAX },
 		{ "local", ARG_TEXT, &j.local, false, 1, ADDRESS_MAX },
 		{ "wait", ARG_FLAG, &wait },
@@ -474,10 +528,8 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 	const char *name = s.spec.name;
 	int rc;
 
-	rc = args_path(argc, argv, args, ARRAY_SIZE(args));
-	if (!rc && j.replace && !*j.journal)
-		rc = fail("\"replace\" needs \"journal PATH\" with the place of the new journal");
-	rc = rc ? : stored_read_shared(*argv, &s) ? : check_alone(&s, alone) ? : ctl_open(ctl) ? :
+	rc = args_path(argc, argv, args, ARRAY_SIZE(args)) ? : read_file_or_name(*argv, &s) ? :
+	     check_words(name, &j) ? : check_alone(&s, alone) ? : ctl_open(ctl) ? :
 	     check_disk(ctl, name, &j);
 	if (rc)
 		return rc;
@@ -489,7 +541,11 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 		flags |= AWAIT_FOUND | (wait ? 0 : AWAIT_LEAVE);
 	if (s.joining == s.spec.group.node)
 		flags |= AWAIT_PROMOTE;
+	if (*j.adopted.before)
+		flags |= AWAIT_TRY;
 	rc = await_node(ctl, name, flags, timeout);
+	if (rc == AWAIT_OLD)
+		return adopt_undo(ctl, name, &j.adopted);
 	if (rc == AWAIT_OTHER_KEY)
 		return fail_key(ctl, &s, &j);
 	if (rc == AWAIT_MISTAKEN)

@@ -54,8 +54,7 @@ static int delete_journal(struct ctl *ctl, const char *path)
 	struct stat status;
 
 	if (!stat(path, &status) && S_ISBLK(status.st_mode))
-		note(ctl, "the device \"%s\" keeps the journal until \"paxosctl journal create ... force\"",
-		     path);
+		note(ctl, "the device \"%s\" is not erased", path);
 	else if (*path && unlink(path) && errno != ENOENT)
 		return fail("cannot delete \"%s\": %s", path, strerror(errno));
 	return EXIT_DONE;

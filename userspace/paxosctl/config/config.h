@@ -104,9 +104,43 @@ int voters_change(struct ctl *ctl, const char *group, uint32_t node, uint32_t ro
 
 /* journal.c */
 
+#define OTHER_DEVICE \
+	"if the journal's device has a new name, give that to \"paxosctl cluster join NAME journal PATH\""
+
+enum journal_content {
+	CONTENT_MISSING,
+	CONTENT_UNREAD,		/* the path exists, and cannot be read */
+	CONTENT_BLANK,
+	CONTENT_OTHER,		/* data that is no journal */
+	CONTENT_DAMAGED,	/* a journal without a valid superblock */
+	CONTENT_LATER,		/* a journal in the format of a later release */
+	CONTENT_JOURNAL,
+};
+
+/* The content of a path. The fields from @boot on are of the last batch, if that was read. */
+struct journal_facts {
+	enum journal_content content;
+	bool device;
+	dev_t rdev;
+	uint32_t id;		/* of the group */
+	uint32_t node;		/* 0 = no node has used a journal here */
+	uint32_t boot;		/* 0 = there is no batch */
+	uint8_t incarnation[16];
+	bool old;
+	bool diverged;
+};
+
+static inline bool journal_is_of(const struct journal_facts *f, uint32_t id, uint32_t node)
+{
+	return f->content == CONTENT_JOURNAL && f->id == id && f->node == node;
+}
+
 int do_journal(struct ctl *ctl, int argc, char **argv);
 int journal_for_group(struct paxosnl_group *group);
 int journal_provide(const char *path, uint64_t log_size, bool *made);
+int journal_renew(const char *device, uint64_t log_size);
+void journal_examine(const char *path, bool whole, struct journal_facts *f);
+int journal_sync_directory(const char *path);
 int journal_check_unused(const char *path, uint64_t log_size);
 bool journal_owner(const char *path, uint32_t *id, uint32_t *node);
 bool journal_belongs(int fd, uint32_t id, uint32_t node);

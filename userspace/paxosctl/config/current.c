@@ -7,7 +7,7 @@
 
 #include "leftover.h"
 #include "netlink/nl.h"
-#include "stored.h"
+#include "stamp.h"
 
 struct observer {
 	const struct paxosnl *nl;
@@ -189,7 +189,10 @@ static int start_locked(struct ctl *ctl, const char *name, struct stored *s)
 		/* key_read() resolves links, but this path tells which key the kernel has. */
 		memcpy(s->spec.key.path, path, sizeof(path));
 	}
-	return rc ? : group_resume(ctl, s);
+	rc = rc ? : group_resume(ctl, s);
+	if (!rc)
+		stamp_renew(ctl, s);
+	return rc;
 }
 
 /* Adds the group and the members that the kernel lacks. It founds no group and makes no journal. */

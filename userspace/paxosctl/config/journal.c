@@ -138,6 +138,8 @@ static int journal_begin(struct journal *j, const char *path, int flags)
 	if (j->reader.version)
 		fail("\"%s\" has the format of version %u, and this release reads version %u: install a later release",
 		     path, j->reader.version, PAXOS_JOURNAL_VERSION);
+	else if (j->device && flags & O_RDWR && j->reader.why != paxos_ring_damaged)
+		fail("\"%s\": %s; " OTHER_DEVICE, path, j->reader.why);
 	else
 		fail("\"%s\": %s", path, j->reader.why);
 	return EXIT_REFUSED;
@@ -160,8 +162,8 @@ int journal_for_group(struct paxosnl_group *group)
 	if (!j.ring.node || (j.ring.node == group->node && j.ring.group == group->id))
 		return EXIT_DONE;
 	close(j.fd);
-	fail("journal \"%s\" belongs to node %u of the group with id %u", j.path, j.ring.node,
-	     j.ring.group);
+	fail("journal \"%s\" belongs to node %u of the group with id %u%s", j.path, j.ring.node,
+	     j.ring.group, j.device ? "; " OTHER_DEVICE : "");
 	return EXIT_REFUSED;
 }
 
@@ -224,7 +226,7 @@ int journal_wait_closed(struct paxosnl *nl, const char *name, const char *path)
 }
 
 /* Flush the directory, so that the new file still exists after a power cut. */
-static int sync_directory(const char *path)
+int journal_sync_directory(const char *path)
 {
 	char real[PATH_MAX];
 	int fd, error;
@@ -305,7 +307,7 @@ static int journal_format(struct journal *j, uint64_t blocks)
 		error = journal_write(j, paxos_ring_write_super(&j->ring, buffer), 1);
 	if (!error && fsync(j->fd))
 		return -errno;
-	return error || j->device ? error : sync_directory(j->path);
+	return error || j->device ? error : journal_sync_directory(j->path);
 }
 
 /* Partition tables and file systems have their signatures in the first blocks of a device. */
@@ -326,8 +328,8 @@ static int journal_make(struct journal *j, uint64_t size, bool force)
 	if (j->device && size / BLOCK > j->disk.blocks)
 		return fail("\"%s\" has only %" PRIu64 " bytes", j->path, j->disk.blocks * BLOCK);
 	if (!force && !journal_is_blank(j)) {
-		fail("\"%s\" is not empty: use another path, or add \"force\" to destroy its content",
-		     j->path);
+		fail("\"%s\" is not empty: use %s", j->path, j->device ? "a blank device" :
+		     "another path, or add \"force\" to destroy its content");
 		return EXIT_REFUSED;
 	}
 	error = journal_format(j, size / BLOCK);
@@ -377,6 +379,11 @@ static int journal_create(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
+static uint64_t size_for(uint64_t log_size)
+{
+	return (paxos_ring_least(log_size) + BLOCK - 1) / BLOCK * BLOCK;
+}
+
 /*
  * Make a journal for a log of @log_size bytes, unless @path is a file, or a device that is not
  * blank. A new file gets its name when it is complete, so an interrupted call can be repeated.
@@ -384,7 +391,6 @@ static int journal_create(struct ctl *ctl, int argc, char **argv)
  */
 int journal_provide(const char *path, uint64_t log_size, bool *made)
 {
-	const uint64_t size = paxos_ring_least(log_size) + BLOCK - 1;
 	char part[PATH_MAX + 8];
 	struct stat status;
 	struct journal j;
@@ -402,16 +408,86 @@ int journal_provide(const char *path, uint64_t log_size, bool *made)
 	if (rc)
 		return rc;
 	if (is_new || journal_is_blank(&j))
-		rc = journal_make(&j, size / BLOCK * BLOCK, true);
+		rc = journal_make(&j, size_for(log_size), true);
 	close(j.fd);
 	if (!is_new)
 		return rc;
 	if (!rc && (renameat2(AT_FDCWD, part, AT_FDCWD, path, RENAME_NOREPLACE) ||
-		    sync_directory(path)))
+		    journal_sync_directory(path)))
 		rc = fail("cannot make journal \"%s\": %s", path, strerror(errno));
 	unlink(part);
 	*made = !rc;
 	return rc;
+}
+
+/* Overwrite @device with an empty journal. An interrupted call leaves the device blank. */
+int journal_renew(const char *device, uint64_t log_size)
+{
+	struct journal j;
+	int rc = journal_open(&j, device, O_RDWR);
+
+	if (rc)
+		return rc;
+	rc = journal_make(&j, size_for(log_size), true);
+	close(j.fd);
+	return rc;
+}
+
+static enum journal_content read_content(struct journal *j)
+{
+	const int error = paxos_ring_open(&j->ring, &j->reader);
+
+	if (!error)
+		return CONTENT_JOURNAL;
+	if (error != -EBADMSG)
+		return CONTENT_UNREAD;
+	if (j->reader.version)
+		return CONTENT_LATER;
+	if (j->reader.why == paxos_ring_damaged || j->reader.supers)
+		return CONTENT_DAMAGED;
+	return journal_is_blank(j) ? CONTENT_BLANK : CONTENT_OTHER;
+}
+
+static void read_last_batch(struct journal *j, struct journal_facts *f)
+{
+	union {
+		struct paxos_journal_node node;
+		uint8_t bytes[PAXOS_BATCH_NODE_MAX];
+	} last = { .node.boot = 0 };
+
+	paxos_ring_check(&j->ring, &j->reader, last.bytes);
+	f->boot = be32toh(last.node.boot);
+	memcpy(f->incarnation, last.node.incarnation, sizeof(f->incarnation));
+	f->old = last.node.flags & PAXOS_JOURNAL_OLD;
+	f->diverged = last.node.flags & PAXOS_JOURNAL_DIVERGED;
+}
+
+/* Find out what @path holds, even if it is in use. With @whole, also read the batches. */
+void journal_examine(const char *path, bool whole, struct journal_facts *f)
+{
+	struct journal j = { .disk.read = journal_read, .reader.disk = &j.disk, .path = path };
+	struct stat status;
+
+	*f = (struct journal_facts){ path_may_exist(path) ? CONTENT_UNREAD : CONTENT_MISSING };
+	if (stat(path, &status))
+		return;
+	j.device = S_ISBLK(status.st_mode);
+	f->device = j.device;
+	f->rdev = status.st_rdev;
+	if (!j.device && !S_ISREG(status.st_mode))
+		return;
+	j.fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	if (j.fd < 0)
+		return;
+	j.disk.blocks = (uint64_t)lseek(j.fd, 0, SEEK_END) / BLOCK;
+	f->content = read_content(&j);
+	if (f->content == CONTENT_JOURNAL) {
+		f->id = j.ring.group;
+		f->node = j.ring.node;
+	}
+	if (f->node && whole)
+		read_last_batch(&j, f);
+	close(j.fd);
 }
 
 /* Refuse @path unless it is free, a blank device, or a journal that no node has used. */
@@ -432,10 +508,10 @@ int journal_check_unused(const char *path, uint64_t log_size)
 	if (blank)
 		return EXIT_DONE;
 	if (!valid)
-		fail("\"%s\" is not empty, or cannot be read: use another path, or destroy its content with \"paxosctl journal create ... force\"",
+		fail("\"%s\" is not empty, or cannot be read: use a blank device or a new file",
 		     path);
 	else if (j.ring.node)
-		fail("\"%s\" has a journal of node %u of the group with id %u, which may be an old copy: use an empty disk or a new file",
+		fail("\"%s\" has a journal of node %u of the group with id %u, which may be an old copy: if it is this node's device under a new name, leave out \"replace\"; a new journal needs a blank device or a new file",
 		     path, j.ring.node, j.ring.group);
 	else if (paxos_ring_bytes(&j.ring) < paxos_ring_least(log_size))
 		fail("journal \"%s\" is too short: this log-size needs %" PRIu64 " bytes", path,

@@ -7,9 +7,12 @@
  * configuration has nothing but the backup. It must go, because it would run as a second group.
  */
 #include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
 #include <sodium.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "leftover.h"
@@ -22,7 +25,7 @@ const char *leftover_path(const char *name, const char *suffix, char path[PATH_M
 }
 
 /* The service ignores a group whose name begins with a dot. @name is too long to be a part. */
-const char *leftover_probe(const char *name, char probe[PAXOS_NAME_MAX + 1])
+static const char *probe_name(const char *name, char probe[PAXOS_NAME_MAX + 1])
 {
 	uint8_t hash[crypto_generichash_BYTES_MIN];
 	char text[17];
@@ -31,6 +34,68 @@ const char *leftover_probe(const char *name, char probe[PAXOS_NAME_MAX + 1])
 	snprintf(probe, PAXOS_NAME_MAX + 1, ".restore-%s",
 		 sodium_bin2hex(text, sizeof(text), hash, sizeof(text) / 2));
 	return probe;
+}
+
+/*
+ * The kernel keeps a probe whose command is killed, and the group would take it for this host. So
+ * a process of its own deletes it when the pipe is closed. That process shares stored_lock(), so it
+ * cannot delete the probe of the next run.
+ */
+int leftover_begin_probe(struct leftover_probe *p, const char *name)
+{
+	struct paxosnl *nl;
+	sigset_t all;
+	char byte;
+
+	*p = (struct leftover_probe){ .ends = { -1, -1 } };
+	probe_name(name, p->name);
+	p->guard = pipe2(p->ends, O_CLOEXEC) ? -1 : fork();
+	if (p->guard < 0)
+		return fail("cannot make a process: %s", strerror(errno));
+	if (p->guard)
+		return EXIT_DONE;
+	sigfillset(&all);
+	sigprocmask(SIG_SETMASK, &all, NULL);
+	setsid();
+	close(p->ends[1]);
+	_exit(read(p->ends[0], &byte, 1) || paxosnl_open(&nl) || paxosnl_group_del(nl, p->name));
+}
+
+int leftover_add_probe(struct ctl *ctl, const struct leftover_probe *p, struct group_spec *spec,
+		       const struct paxosnl_member members[PAXOS_NODE_MAX])
+{
+	struct paxosnl_member member;
+	uint32_t i;
+	int rc;
+
+	spec->group.name = p->name;
+	spec->group.quorum_1 = 0;
+	spec->group.quorum_2 = 0;
+	spec->group.quorum_fast = 0;
+	spec->group.role = PAXOS_ROLE_LEARNER;
+	spec->group.store = PAXOS_STORE_VOLATILE;
+	spec->group.journal_file = NULL;
+	/* The log may make the probe a voter that has lost its state. It must not get that vote. */
+	spec->group.manual_return = true;
+	rc = group_create(ctl, spec);
+	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
+		member = members[i];
+		member.group = p->name;
+		member.role = PAXOS_ROLE_LEARNER;
+		if (!member.node || member.node == spec->group.node)
+			continue;
+		if (paxosnl_member_new(ctl->nl, &member))
+			rc = fail_kernel(ctl->nl, "cannot ask node %u", member.node);
+	}
+	return rc;
+}
+
+void leftover_end_probe(struct leftover_probe *p)
+{
+	close(p->ends[0]);
+	close(p->ends[1]);
+	if (p->guard > 0)
+		waitpid(p->guard, NULL, 0);
 }
 
 static int leftover_unlink(const char *name, const char *suffix)
@@ -66,7 +131,7 @@ int leftover_clear(struct ctl *ctl, const char *name)
 	int rc = EXIT_DONE;
 	size_t i;
 
-	paxosnl_group_del(ctl->nl, leftover_probe(name, probe));
+	paxosnl_group_del(ctl->nl, probe_name(name, probe));
 	if (leftover_has_journal(name))
 		rc = stored_remove(name) ? : leftover_unlink(name, LEFTOVER_JOURNAL);
 	else if (!stored_exists(name) && !lstat(leftover_path(name, LEFTOVER_STORING, path), &mark))

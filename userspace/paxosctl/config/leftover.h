@@ -12,7 +12,24 @@
 #define LEFTOVER_UNTRIED	".untried"	/* names a key that no member has accepted yet */
 
 const char *leftover_path(const char *name, const char *suffix, char path[PATH_MAX]);
-const char *leftover_probe(const char *name, char probe[PAXOS_NAME_MAX + 1]);
+
+/**
+ * struct leftover_probe - a volatile learner that asks the members in the place of this host's node
+ * @name: name of its group in the kernel
+ * @guard: the process that deletes it, negative = none
+ * @ends: the pipe whose closing tells that process to do so
+ */
+struct leftover_probe {
+	char name[PAXOS_NAME_MAX + 1];
+	pid_t guard;
+	int ends[2];
+};
+
+/* Always call leftover_end_probe() after leftover_begin_probe(). Adding changes @spec. */
+int leftover_begin_probe(struct leftover_probe *p, const char *name);
+int leftover_add_probe(struct ctl *ctl, const struct leftover_probe *p, struct group_spec *spec,
+		       const struct paxosnl_member members[PAXOS_NODE_MAX]);
+void leftover_end_probe(struct leftover_probe *p);
 
 /* Call this before a node starts, and before a command judges what the host has of the group. */
 int leftover_clear(struct ctl *ctl, const char *name);

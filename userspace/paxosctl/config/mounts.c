@@ -252,7 +252,16 @@ static bool is_temporary(const char *path, const char *real)
 /* The kernel numbers its disks in the order in which it finds them. */
 static bool has_passing_name(const char *path)
 {
-	return is_below(path, "/dev") && strrchr(path, '/') == path + strlen("/dev");
+	return (is_below(path, "/dev") && strrchr(path, '/') == path + strlen("/dev")) ||
+	       is_below(path, "/dev/block") || is_below(path, "/dev/disk/by-diskseq") ||
+	       is_below(path, "/dev/disk/by-path");
+}
+
+void mount_warn_of_name(struct ctl *ctl, const char *path)
+{
+	if (has_passing_name(path))
+		note(ctl, "warning: \"%s\" may be another device after a boot; a name in /dev/disk/by-id lasts",
+		     path);
 }
 
 /* Refuse a place for a new journal that the unit could not use after a boot, or warn of it. */
@@ -269,11 +278,8 @@ int mount_check_lasting(struct ctl *ctl, const char *path)
 	if (why)
 		return fail("invalid journal \"%s\": %s; choose a place such as /var/lib/paxos or /srv, or a device in /dev/disk/by-id",
 			    path, why);
-	if (has_passing_name(path))
-		note(ctl, "warning: \"%s\" may be another device after a boot; a name in /dev/disk/by-id lasts",
-		     path);
-	else if (!is_below(real, "/dev") && mount_find(real, point) && strcmp(point, "/") &&
-		 !boot_mounts(point))
+	if (!is_below(real, "/dev") && mount_find(real, point) && strcmp(point, "/") &&
+	    !boot_mounts(point))
 		note(ctl, "warning: \"%s\" is not mounted at boot, so the group would not start then: add it to /etc/fstab",
 		     point);
 	return EXIT_DONE;

@@ -80,6 +80,11 @@ int group_wait(struct ctl *ctl, const char *name, uint32_t state, struct paxosnl
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	if (group->state != PAXOS_STATE_FAILED)
 		return EXIT_DONE;
+	if (group_cause(ctl->nl, group) == PAXOS_CAUSE_JOURNAL_BAD && stored_exists(name)) {
+		fail("group \"%s\" is in state \"failed\": %s, with \"paxosctl cluster join %s replace\"",
+		     name, group->why, name);
+		return EXIT_REFUSED;
+	}
 	fail("group \"%s\" is in state \"failed\": %s; run \"paxosctl group stop %s\", mend the cause, and %s",
 	     name, group->why ? : "see the kernel's log", name,
 	     stored_exists(name) ? "run \"paxosctl service reload\"" : "add the group again");

@@ -118,7 +118,8 @@ static int lock_file(const char *path)
 
 static int remove_keys(const char *name)
 {
-	return stored_unlink(name, STORED_OLD_KEY) ? : stored_unlink(name, STORED_KEY);
+	return stored_unlink(name, STORED_STAMP) ? : stored_unlink(name, STORED_OLD_KEY) ? :
+	       stored_unlink(name, STORED_KEY);
 }
 
 /* Finishes the work of a holder of the lock that was killed. */

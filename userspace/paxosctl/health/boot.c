@@ -11,6 +11,7 @@
 #include "config/host.h"
 #include "config/mounts.h"
 #include "helper/run.h"
+#include "journal/ring.h"
 
 /* Times are in ms. */
 #define LASTING		2000	/* an error counts when it comes again after this time */
@@ -227,6 +228,8 @@ static void found_not_started(struct health *h, const char *cause)
 	struct stored s;
 
 	found_fault(h, IS_NOT_STARTED, 0, "the group has not started: %s", cause);
+	if (strstr(cause, paxos_ring_damaged))
+		found_fault(h, IS_JOURNAL_BAD, 0, "both superblocks of the journal are damaged");
 	fail_quietly(true);
 	if (!geteuid() && !stored_read_keyless(h->name, &s)) {
 		found_address_gone(h, &s.spec.group.local, &s.spec.path);

@@ -8,6 +8,7 @@
 #define SERVICE	"\"systemctl start paxosd\""
 #define RETRY	"mend the cause, and the service tries again; see \"journalctl -u paxosd\""
 #define REPLACE	"follow \"Replace a disk\" in the manual"
+#define RENEW	"\"paxosctl cluster join %g replace\""
 
 /*
  * In a remedy, %g stands for the group, %n for the member, and %i, %d, %a and %l for this node's
@@ -42,9 +43,12 @@ static const struct {
 	},
 	[IS_READING] = { "reading",
 		"wait until the journal is read; if that stalls, see \"dmesg\"" },
-	[IS_JOURNAL_BAD] = { "journal-bad", REPLACE, "follow \"Replace a journal\" in the manual" },
+	[IS_JOURNAL_BAD] = { "journal-bad",
+		"run " RENEW ", which checks the other voters first; for a block device, add \"overwrite\"",
+		"follow \"Replace a journal\" in the manual" },
 	[IS_JOURNAL_FAILED] = { "journal-failed",
-		"mend the cause, then run \"paxosctl group stop %g\" and \"paxosctl service reload\"; if the journal is lost, follow \"Replace a disk\" in the manual instead",
+		"mend the cause, then run \"paxosctl group stop %g\" and \"paxosctl service reload\"; if the file was deleted, run "
+		RENEW " instead; if the disk is lost, " REPLACE,
 		"mend the cause, then stop and start the group; if the journal is lost, follow \"Replace a journal\" in the manual instead"
 	},
 	[IS_DISK_HANGS] = { "disk-hangs", DISK_HANGS_REMEDY },
@@ -203,7 +207,9 @@ static const struct {
 	},
 	[IS_ACCESS_DAMAGED] = { "access-damaged",
 		"correct the file, or delete it and repeat \"paxosctl service allow %g ...\"" },
-	[IS_JOURNAL_GONE] = { "journal-gone", "put the file back; if it is lost, " REPLACE },
+	[IS_JOURNAL_GONE] = { "journal-gone",
+		"put the file back, or give a device's new name to \"paxosctl cluster join %g journal PATH\"; if a file is lost, run "
+		RENEW "; if a disk is lost, " REPLACE },
 	[IS_NOT_MOUNTED] = { "not-mounted",
 		"attach the disk, and mount it; if it is gone for good, remove it from /etc/fstab or the mount units, and "
 		REPLACE },

@@ -78,6 +78,10 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 		found_fault(h, IS_STRANGER, node, "belongs to another group with this id: node");
 		return 0;
 	}
+	/* "cluster join ... winner" waits until the winner names no such member. */
+	if (!silent && h->st.nl->faults & PAXOS_FAULT_DIVERGED &&
+	    h->st.nl->differing & nodes_only(node))
+		found_fault(h, IS_DIVERGED, node, "another log than this one is in use at node");
 	if (!silent)
 		s->highest = MAX(s->highest, member->prefix);
 	/* During a change of the key, a member that lacks the new key still works. */

@@ -127,12 +127,16 @@ void check_faults(struct health *h)
 void check_node(struct health *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
-	const enum finding_kind kind = kind_of(group_cause(h->ctl->nl, g));
+	const uint32_t cause = group_cause(h->ctl->nl, g);
+	const enum finding_kind kind = kind_of(cause);
 
 	/* A learner always has a reason, which is no fault unless it names another cause. */
 	if (g->state == PAXOS_STATE_VOTING ? !!g->why :
 	    g->state != PAXOS_STATE_LEARNING || kind != IS_NO_VOTE)
 		found_fault(h, kind, 0, "%s", g->why ? : "this node does not vote");
+	if (cause == PAXOS_CAUSE_OTHER_IDENTITY && h->stored)
+		h->finding[h->count - 1].remedy =
+			"decide which group to keep, and follow \"Diverged logs\" in the manual";
 	/* This is no fault, because an idle group would keep it after a single slow write. */
 	if (g->write_time >= SLOW_MS)
 		found_warning(h, IS_SLOW_DISK, 0, "slow disk: the last write to the journal took %u ms",

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Asks the other hosts before this node gives up its journal.
+ *
+ * The members answer only a node that has the group's identity. Without a usable journal, a
+ * volatile probe gets that identity, and asks in the node's place.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cluster.h"
+#include "config/leftover.h"
+#include "group/group.h"
+#include "netlink/nl.h"
+#include "peer/ask.h"
+#include "util/progress.h"
+
+#define PATIENCE_MS	10000	/* for an election, and for the members to see a host stop */
+#define AGAIN_MS	500
+#define ANSWER_S	5	/* a member waits 3 s for its own check */
+
+static int refuse_winner(const char *name, const struct others *o, struct objection objection)
+{
+	if (objection.doubt == DOUBT_SILENT)
+		fail("the winner, node %u, does not answer: start the group and the service there",
+		     o->winner);
+	else if (objection.doubt == DOUBT_RIVAL)
+		fail("node %u runs with another log than the winner: run \"paxosctl group stop %s\" on each losing host first",
+		     objection.node, name);
+	else
+		fail("the voters that work with the log of node %u are no quorum: start those that are down, or stop the group on all other hosts, and run \"paxosctl group recover %s\" on the winner",
+		     o->winner, name);
+	return EXIT_REFUSED;
+}
+
+static int refuse(const char *name, const struct others *o, struct objection objection)
+{
+	static const char * const faults[] = {
+		[DOUBT_SILENT] = "does not answer",
+		[DOUBT_UNFIT] = "does not vote with an intact journal",
+		[DOUBT_LEADERLESS] = "has no leader",
+		[DOUBT_CHANGING] = "waits for a change of the voters",
+		[DOUBT_RIVAL] = "has another log than the other hosts",
+	};
+
+	if (o->need == NEED_WINNER)
+		return refuse_winner(name, o, objection);
+	if (objection.doubt == DOUBT_MARKED)
+		fail("node %u reports that the logs have diverged, so a new journal could choose a history by accident: follow \"Diverged logs\" in the manual",
+		     objection.node);
+	else if (objection.doubt == DOUBT_TOO_FEW)
+		fail("the other voters of \"%s\" are no quorum without this node, so its journal is kept: bring it back, or follow \"Recover from a lost majority\" in the manual",
+		     name);
+	else if (o->need == NEED_QUORUM)
+		fail("the other voters of \"%s\" are not known to be a working quorum, because node %u %s: fix that first; if this host's device only has a new name, give that with \"journal PATH\"; add \"replace\" only if the journal is lost for good",
+		     name, objection.node, faults[objection.doubt]);
+	else
+		fail("node %u %s, so this journal is kept: see \"paxosctl group health %s\" there, and fix that first; if a quorum works without both nodes, \"journal PATH replace\" switches to a new journal anyway",
+		     objection.node, faults[objection.doubt], name);
+	return EXIT_REFUSED;
+}
+
+/*
+ * Get a check that the member has made @since that time. Returns 0, -EOPNOTSUPP for a release
+ * before 0.5, or another negative errno.
+ */
+static int ask_status(struct store *st, const struct paxosnl_member *member, uint64_t since,
+		      struct status *s)
+{
+	struct transfer t = { tcp_connect(st->nl, st->name, &member->address, ANSWER_S) };
+	int rc;
+
+	if (t.fd < 0)
+		return t.fd;
+	/* The first answer is the last check, and the second is a new one. */
+	rc = status_ask(&t, st) ? : status_receive(&t, member->node, s) ? :
+	     status_receive(&t, member->node, s);
+	close(t.fd);
+	return rc ? : s->age > now_ms() - since ? -ETIME : 0;
+}
+
+static void ask_member(struct store *st, uint32_t node, uint64_t since, struct others *o)
+{
+	struct paxosnl_member member;
+	struct status s;
+	int error;
+
+	if (paxosnl_member_get(st->nl, st->name, node, &member) || member_is_silent(&member))
+		return;
+	if (member.stranger) {
+		o->rivals |= nodes_only(node);
+		return;
+	}
+	/* A group that has lost its quorum gives a probe no identity. */
+	if (!st->group.has_identity) {
+		o->answered |= nodes_only(node);
+		o->leaderless |= nodes_only(node);
+		return;
+	}
+	error = ask_status(st, &member, since, &s);
+	if ((error && error != -EOPNOTSUPP) || paxosnl_member_get(st->nl, st->name, node, &member))
+		return;
+	others_add_hello(o, &member, st->nl->member_has_journal);
+	/* Such a release does not tell which voters it misses. */
+	if (error)
+		o->blamed |= nodes_only(o->self);
+	else
+		others_add_status(o, node, &s);
+}
+
+/* @group is the node's group in the kernel, or that of the probe. */
+static int await_consent(struct ctl *ctl, const char *name, const char *group,
+			 const struct others *asked)
+{
+	const uint64_t end = now_ms() + PATIENCE_MS;
+	struct objection objection;
+	uint64_t since = 0;
+	struct others o;
+	struct store st;
+	uint32_t i;
+
+	for (;;) {
+		progress_show("asking the other hosts", 0, 0, NULL);
+		if (store_init(&st, ctl->nl, group))
+			return fail_kernel(ctl->nl, "cannot ask the other hosts");
+		o = *asked;
+		/* The members give a probe the identity when they have heard it. */
+		if (!since && st.group.has_identity)
+			since = now_ms();
+		for_each_index(i, o.voters | nodes_only(o.winner))
+			ask_member(&st, i + 1, since, &o);
+		objection = verdict_others(&o);
+		if (!objection.doubt || objection.doubt == DOUBT_MARKED || now_ms() >= end)
+			break;
+		poll(NULL, 0, AGAIN_MS);
+	}
+	progress_end();
+	return objection.doubt ? refuse(name, &o, objection) : EXIT_DONE;
+}
+
+/*
+ * Once the members have heard the probe, they take this node's state for lost until it runs again.
+ * Several probes could make them advise a recovery. So first ask, without a trace, who runs.
+ */
+static int check_presence(const struct stored *s, struct others o)
+{
+	enum presence answer[PAXOS_NODE_MAX];
+	struct objection objection;
+	uint32_t i;
+
+	ask_presence(s->spec.group.id, &s->spec.path, s->member, answer);
+	for (i = 0; i < PAXOS_NODE_MAX; i++) {
+		if (s->member[i].node && answer[i] != PRESENCE_SILENT)
+			o.answered |= 1ull << i;
+		if (answer[i] == PRESENCE_NONE)
+			o.unfit |= 1ull << i;
+	}
+	objection = verdict_others(&o);
+	if (o.unfit & nodes_only(o.winner))
+		objection.doubt = DOUBT_SILENT;
+	return objection.doubt ? refuse(s->spec.name, &o, objection) : EXIT_DONE;
+}
+
+static int ask_by_probe(struct ctl *ctl, const struct stored *s, const struct others *o)
+{
+	struct group_spec spec = s->spec;
+	struct leftover_probe probe;
+	int rc = leftover_begin_probe(&probe, s->spec.name) ? :
+		 leftover_add_probe(ctl, &probe, &spec, s->member);
+
+	explicit_bzero(&spec, sizeof(spec));
+	rc = rc ? : await_consent(ctl, s->spec.name, probe.name, o);
+	leftover_end_probe(&probe);
+	return rc;
+}
+
+/* Let health go on reporting why the journal was refused. */
+static void restart_quietly(struct ctl *ctl, const char *name)
+{
+	fail_quietly(true);
+	stored_start(ctl, name);
+	fail_quietly(false);
+}
+
+int others_allow(struct ctl *ctl, const struct stored *s, enum requirement need, uint32_t winner)
+{
+	const struct others o = others_of(s, need, winner);
+	const char *name = s->spec.name;
+	struct paxosnl_group group;
+	bool runs;
+	int rc = cluster_find(ctl, name, &group, &runs);
+
+	if (rc)
+		return rc;
+	if (runs && group.has_identity && group.journal_size)
+		return await_consent(ctl, name, name, &o);
+	/* A node without an identity has nothing in its memory. */
+	rc = check_presence(s, o) ? : runs ? group_remove(ctl, name, NULL) : EXIT_DONE;
+	if (rc)
+		return rc;
+	rc = ask_by_probe(ctl, s, &o);
+	if (rc && runs)
+		restart_quietly(ctl, name);
+	return rc;
+}
