@@ -19,6 +19,7 @@ import ktap
 import room
 from draw import TTL, Draw
 from gateway import PATHS, PATIENCE, Gateway, Refused, encode
+from hosts import Hosts
 from ktap import wait_for
 from rpc import Rpc
 from servers import Group, ask, certify, events, output, ports, refuses
@@ -492,10 +493,42 @@ def saved_file_and_store_are_imported_by_the_other_release(old):
                     check_rights(new[1], log_in(new[1], "bob", "word"))
 
 
+def scrubs_raise_no_false_alarm(old):
+    """After a rolling upgrade, one server is rebuilt, and one goes back and forward."""
+    def change(program, *servers):
+        for server in servers:
+            server.stop()
+            start(server, program)
+            write(draw, *group.servers)
+        group[2].await_more("scrubs_total", 2)
+        for server in group.servers:
+            server.check_quiet()
+            assert server.is_ready("/health")
+
+    draw = Draw(random.Random(6))
+    with Hosts(start=False) as group:
+        for server in group.servers:
+            start(server, old)
+        if " 0.3" not in output([old, "--version"]):
+            enable_logins(group[1])
+            group[1].etcdctl("--user=root:secret", "auth", "disable")
+        write(draw, *group.servers)
+        room.compact(group[1])
+        group.trim(1, 2, 3)
+        change(TODAY, group[2])
+        change(TODAY, group[1], group[3])
+        group.await_agreement()
+        replace(group, draw, 3, TODAY)
+        group.await_agreement()
+        change(old, group[1])
+        change(TODAY, group[1])
+        group.await_agreement()
+
+
 EACH = [routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
         store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
         snapshots_pass_on_its_nodes_and_services, expiry_compaction_and_quota_are_applied_alike,
-        unfinished_compaction_stays_on_its_host]
+        unfinished_compaction_stays_on_its_host, scrubs_raise_no_false_alarm]
 ONLY_0_3 = [large_quota_waits_for_all_servers, server_that_starts_after_the_rise_ends,
             record_of_a_removed_host_is_retired_alike]
 SINCE_0_4 = [snapshots_pass_in_an_encrypted_group, logins_and_tokens_hold_in_both_releases,
