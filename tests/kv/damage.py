@@ -21,7 +21,8 @@ from hosts import ALL, HOURLY, SHORTEST, Hosts, contents
 from ktap import wait_for
 from rpc import Rpc
 from servers import Etcd, ask, etcdctl_line, preload, refuses
-from stores import PAGE, Snapshot, Store, diverged, flipped, rotten, shortened, stale
+from stores import (PAGE, Snapshot, Store, damage_of, diverged, flipped, read_pages, rotten,
+                    shortened, stale)
 
 KEYS, LEASES, ACCOUNTS = 1000, 400, 60
 COLD = name(500)
@@ -30,6 +31,7 @@ DAMAGED, DIFFERS = "damaged", "has another store"
 # The letter of a record, and what happens to it. The label of a change is written only once, so no
 # change can be stale.
 GAPS = [(b"v", shortened), (b"l", shortened), (b"u", shortened), (b"l", stale), (b"r", stale)]
+one_disk = threading.Lock()     # the server of a second disk would keep the first one mounted
 
 
 def stock(group):
@@ -56,7 +58,7 @@ def stocked(nodes=3, interval=HOURLY, **options):
 
 @contextlib.contextmanager
 def failing_disk():
-    with contextlib.ExitStack() as stack:
+    with one_disk, contextlib.ExitStack() as stack:
         try:
             disk = stack.enter_context(Disk())
         except Unavailable as why:
@@ -281,7 +283,7 @@ def snapshot_with_damaged_content_is_replaced():
         assert new.contents() == wanted
 
 
-# Damage in records that nobody reads.
+# Damage in records that no client reads.
 
 def scrub_repairs_one_host_and_a_warning_stays():
     with stocked(interval=SHORTEST) as (group, wanted):
@@ -303,11 +305,23 @@ def scrub_repairs_one_host_and_a_warning_stays():
 
 def flip_is_repaired(*places):
     """Each function returns the offset of a byte that no read of a record needs."""
+    def is_noticed():
+        return server.old_files() or not server.runs()
+
+    def is_intact():
+        with contextlib.suppress(FileNotFoundError):    # a repair renames the file
+            return not damage_of(Store, read_pages(server.file))
+
+    def flip(place):
+        """A commit that is under way has read its pages already, and may write over the flip."""
+        damage(server, lambda store, record: flipped(store.data, place(store, record), 1))
+        wait_for(lambda: is_noticed() or is_intact())
+        return is_noticed()
+
     with stocked(interval=SHORTEST) as (group, wanted):
         server = group[2]
         for place in places:
-            damage(server, lambda store, record: flipped(store.data, place(store, record), 1))
-            wait_for(lambda: server.old_files() or not server.runs())
+            wait_for(lambda: flip(place))
             if not server.runs():
                 server.launch()     # a commit has met the damage
             is_repaired(server, wanted)
@@ -504,7 +518,7 @@ def bad_disk_below_a_good_cache_is_rewritten_without_a_pause():
                 server.await_metric("store_repairs_total", 1)
                 is_repaired(server, wanted)
             server.stop(signal.SIGKILL)
-            Store(stores.read_pages(server.file, past_cache=True))
+            Store(read_pages(server.file, past_cache=True))
             server.start()
 
 
@@ -683,7 +697,7 @@ def outvoted_server_serves_again_when_the_majority_changes():
         assert group[2].contents() == group[3].contents() != wanted
 
 
-ktap.run([
+ktap.run_together([
     save_has_no_gap, etcdctl_snapshot_has_no_gap, export_has_no_gap,
     import_refuses_a_store_with_a_gap, defragment_hides_no_gap,
     restart_of_the_node_builds_no_index_with_a_gap, rebuild_copies_no_gap,
@@ -702,4 +716,4 @@ ktap.run([
     remedy_of_an_outvoted_server_does_not_load_its_own_snapshot,
     outvoted_server_serves_again_when_all_agree,
     outvoted_server_serves_again_when_the_majority_changes,
-])
+], jobs=3)

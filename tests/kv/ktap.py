@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Print results as KTAP. The environment's CASE selects the cases of run() by a regex."""
 
+import concurrent.futures
 import contextlib
 import os
 import re
@@ -47,6 +48,16 @@ def run(cases):
         if re.search(os.environ.get("CASE", ""), function.__name__):
             with case(function.__name__):
                 function()
+    end()
+
+
+def run_together(cases, jobs):
+    """For cases that mostly sleep. The notes of a case may precede the results of earlier ones."""
+    chosen = [each for each in cases if re.search(os.environ.get("CASE", ""), each.__name__)]
+    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
+        for function, future in [(each, pool.submit(each)) for each in chosen]:
+            with case(function.__name__):
+                future.result()
     end()
 
 

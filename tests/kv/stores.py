@@ -117,6 +117,8 @@ class Store:
         pages = sorted(self.used + free)
         require(pages == list(range(len(pages))) and pages[-1] == self.number("Q", self.meta + 136),
                 "the pages do not add up")
+        counts = struct.unpack_from("=48x3Q24x3Q", self.data, self.meta)
+        require(sum(counts) + 2 == len(self.used), "the meta page has a wrong count of pages")
 
     def check_records(self):
         for record in self.records:
