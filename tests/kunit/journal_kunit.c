@@ -486,6 +486,20 @@ static void journal_that_ends_before_its_newer_superblock_is_damaged(struct kuni
 	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
 }
 
+/* The numbers would wrap around, and a repair would then never end. */
+static void superblock_with_a_huge_batch_number_is_refused(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	int i;
+
+	b->j.ring.tail.number = U64_MAX - 1;
+	b->j.ring.head = b->j.ring.tail;
+	for (i = 0; i < PAXOS_JOURNAL_SUPERS; i++)
+		bed_write(&b->disk, paxos_ring_write_super(&b->j.ring, b->j.buf), 1);
+	write_once(b, 0);
+	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
+}
+
 static void new_journal_ignores_the_batches_of_an_earlier_one(struct kunit *test)
 {
 	static const u8 id[16] = "another journal";
@@ -1769,6 +1783,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(batch_of_another_history_is_damage),
 	KUNIT_CASE(journal_that_ends_before_its_superblock_is_damaged),
 	KUNIT_CASE(journal_that_ends_before_its_newer_superblock_is_damaged),
+	KUNIT_CASE(superblock_with_a_huge_batch_number_is_refused),
 	KUNIT_CASE(new_journal_ignores_the_batches_of_an_earlier_one),
 	KUNIT_CASE(one_damaged_superblock_is_repaired),
 	KUNIT_CASE(journal_of_a_later_version_is_refused_and_stays),

@@ -242,6 +242,7 @@ int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 	if (unreadable && !reader->supers)
 		return unreadable;
 	if (ring->blocks < PAXOS_JOURNAL_BATCH || ring->tail.place > U64_MAX / 2 ||
+	    ring->tail.number > U64_MAX / 2 ||
 	    paxos_ring_left(ring, ring->tail.place) < PAXOS_JOURNAL_BATCH)
 		return reader_refuse(reader, why);
 	if (ring->blocks > reader->disk->blocks - PAXOS_JOURNAL_SUPERS)
