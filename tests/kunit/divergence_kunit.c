@@ -213,6 +213,35 @@ static void match_below_the_mark_does_not_count(struct kunit *test)
 	expect_service(c, 1, 0);
 }
 
+/* Node 2 may have lost a flush since its last HELLO, and may have the other log now. */
+static void match_from_before_the_difference_does_not_count(struct kunit *test)
+{
+	struct cluster *c = start(cluster_new(test, 3), 0);
+
+	c->losing = BIT_ULL(PAXOS_WIRE_HELLO);
+	append(c, 1, SHORT);
+	run(c, 100);
+	report(c, 2, 1, 2, hash_of(c, 2, 2));
+	report(c, 3, 1, 2, hash_of(c, 1, 2) + 1);
+	expect_service(c, 1, -EAGAIN);
+	report(c, 2, 1, 2, hash_of(c, 2, 2));
+	expect_service(c, 1, 0);
+}
+
+/* P39: neither value is chosen, and only a submission could take the prefix there. */
+static void false_values_above_the_prefix_stop_nobody(struct kunit *test)
+{
+	struct cluster *c = start(cluster_new(test, 3), 0);
+	u8 id;
+
+	for (id = 1; id <= 3; id++)
+		paxos_divergence_contradict(cluster_core(c, id), id % 3 + 1, prefix_of(c, id) + 5,
+					    c->node[id - 1]->ob);
+	run(c, 3 * PAXOS_HELLO_MS);
+	KUNIT_EXPECT_TRUE(test, is_marked(c, 1));
+	expect_service(c, 1, 0);
+}
+
 static void further_differences_of_a_member_need_no_new_match(struct kunit *test)
 {
 	struct cluster *c = diverge(test, 3);
@@ -389,6 +418,8 @@ static struct kunit_case divergence_cases[] = {
 	KUNIT_CASE(hash_from_ahead_is_compared_before_a_barrier_ends),
 	KUNIT_CASE(late_match_does_not_undo_a_difference),
 	KUNIT_CASE(match_below_the_mark_does_not_count),
+	KUNIT_CASE(match_from_before_the_difference_does_not_count),
+	KUNIT_CASE(false_values_above_the_prefix_stop_nobody),
 	KUNIT_CASE(further_differences_of_a_member_need_no_new_match),
 	KUNIT_CASE(false_hello_under_load_stops_nobody),
 	KUNIT_CASE(snapshot_of_the_minority_voids_the_matches),

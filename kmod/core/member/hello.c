@@ -112,6 +112,8 @@ static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
 	struct paxos_peer *peer = paxos_core_peer(core, header->sender);
 	struct paxos_options own;
 
+	if (peer->boot != header->boot)
+		paxos_comparison_void_match(&peer->comparison);
 	paxos_core_options(core, &own);
 	peer->heard = true;
 	peer->heard_at = core->now;

@@ -174,7 +174,7 @@ enum paxos_reason paxos_learner_claim(struct paxos_core *core, u8 from,
 	 * complete.
 	 */
 	if (coming && !paxos_vid_equal(&slot->reassembly.value->id, &entry->id)) {
-		paxos_divergence_disagree(core, from, entry->instance, ob);
+		paxos_divergence_contradict(core, from, entry->instance, ob);
 		paxos_log_set_reassembly(&core->log, slot, NULL);
 		coming = false;
 	}

@@ -29,8 +29,13 @@ static void set_fault(struct paxos_core *core, bool *fault, bool value, struct p
 	paxos_outbox_note(ob, PAXOS_NOTE_STATE);
 }
 
+/* An earlier match is void, because that member may have lost a flush since. */
 static void mark(struct paxos_core *core, u64 instance, struct paxos_outbox *ob)
 {
+	u64 members;
+
+	for (members = core->members; members; members &= members - 1)
+		paxos_comparison_void_match(&core->peer[__ffs64(members)].comparison);
 	core->divergence.instance = max(core->divergence.instance, instance);
 	set_fault(core, &core->divergence.marked, true, ob);
 }
@@ -122,6 +127,14 @@ void paxos_divergence_disagree(struct paxos_core *core, u8 from, u64 instance,
 {
 	raise_alarm(core, PAXOS_ALARM_DISAGREEMENT, from, instance, !core->divergence.marked, ob);
 	mark(core, instance, ob);
+}
+
+/* Likewise, but this node has neither value, so its prefix may never reach @instance. P39 */
+void paxos_divergence_contradict(struct paxos_core *core, u8 from, u64 instance,
+				 struct paxos_outbox *ob)
+{
+	raise_alarm(core, PAXOS_ALARM_DISAGREEMENT, from, instance, !core->divergence.marked, ob);
+	mark(core, core->log.prefix, ob);
 }
 
 /* The vote is refused, so the logs need not differ. */

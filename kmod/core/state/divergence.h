@@ -5,12 +5,20 @@
 
 #include "event.h"
 
+static inline void paxos_comparison_void_match(struct paxos_comparison *c)
+{
+	if (!c->differs)
+		c->instance = 0;
+}
+
 void paxos_divergence_hello(struct paxos_core *core, u8 from, u64 prefix, u64 hash,
 			    struct paxos_outbox *ob);
 void paxos_divergence_compare_due(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_divergence_skip(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_divergence_disagree(struct paxos_core *core, u8 from, u64 instance,
 			       struct paxos_outbox *ob);
+void paxos_divergence_contradict(struct paxos_core *core, u8 from, u64 instance,
+				 struct paxos_outbox *ob);
 void paxos_divergence_equivocate(struct paxos_core *core, u8 from, u64 instance,
 				 struct paxos_outbox *ob);
 u64 paxos_divergence_matching(const struct paxos_core *core);
