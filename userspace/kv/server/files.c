@@ -356,7 +356,8 @@ enum presence files_presence(void)
 void files_refuse_overwritten(void)
 {
 	if (disk_is_overwritten(server.store->disk))
-		die(EXIT_FAILED, "another program has overwritten %s", paths[STORE]);
+		die(EXIT_FAILED, "another program has overwritten %s, or a meta page is damaged",
+		    paths[STORE]);
 }
 
 void files_check(void)
