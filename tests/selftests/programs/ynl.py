@@ -367,6 +367,8 @@ def refusals():
     request(errno.EINVAL, 'name or id', 'group-get', {})
     request(errno.EINVAL, 'different groups', 'group-get', {'name': 'log', 'id': 2**32 - 1})
     request(errno.ERANGE, 'invalid dscp', 'group-set', {'name': 'log', 'dscp': 64})
+    request(errno.ERANGE, 'invalid scrub', 'group-set', {'name': 'log', 'scrub': 999})
+    group_refused(errno.ERANGE, 'invalid scrub', scrub=2678400001)
     request(errno.EINVAL, 'dev changes only', 'group-set', {'name': 'log', 'dev': 'lo'})
     request(errno.EINVAL, 'no change', 'group-set', {'name': 'log'})
     request(errno.EINVAL, 'to is missing', 'group-trim', {'name': 'log'})
