@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* These tests cover what "paxosctl journal" does with a journal of a later release. */
+/* These tests cover what "paxosctl journal" does with a journal that it cannot use. */
 #include <fcntl.h>
 #include <libgen.h>
 #include <stdlib.h>
@@ -44,6 +44,23 @@ static void later_version_is_refused_and_stays(void)
 	check(journal("create j size 8M") == EXIT_REFUSED && !system("cmp j copy"));
 }
 
+static void short_journal_names_its_owner(void)
+{
+	uint8_t block[PAXOS_JOURNAL_BLOCK], id[16] = { 1 };
+	const int fd = open("j", O_RDWR | O_CREAT | O_TRUNC, 0600);
+	struct journal_facts f;
+	struct paxos_ring ring;
+
+	paxos_ring_make(&ring, id, 2048);
+	ring.group = 77;
+	ring.node = 2;
+	paxos_ring_write_super(&ring, block);
+	check(write(fd, block, sizeof(block)) == sizeof(block));
+	check(!ftruncate(fd, 1024 * sizeof(block)) && !close(fd));
+	journal_examine("j", true, &f);
+	check(f.content == CONTENT_DAMAGED && f.id == 77 && f.node == 2);
+}
+
 /* A journal needs a disk, and /tmp may be in memory. So work beside this program. */
 int main(int argc, char **argv)
 {
@@ -52,5 +69,6 @@ int main(int argc, char **argv)
 	if (argc < 1 || chdir(dirname(argv[0])) || !mkdtemp(root) || chdir(root))
 		return 2;
 	run(later_version_is_refused_and_stays);
+	run(short_journal_names_its_owner);
 	return system("rm j copy said") || chdir("..") || rmdir(root) ? 2 : finish();
 }

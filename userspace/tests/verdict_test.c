@@ -52,6 +52,36 @@ static void copy_and_given_up_journal_are_refused(void)
 	check(verdict_adoption(&stamp, &named, &missing) == ADOPT_GIVEN_UP);
 }
 
+static void damaged_journal_is_not_adopted(void)
+{
+	struct journal_facts named = original;
+
+	named.broken = true;
+	check(verdict_adoption(&stamp, &named, &missing) == ADOPT_OUTDATED);
+}
+
+static void old_copy_at_the_stored_path_is_not_the_original(void)
+{
+	struct journal_facts named = original, stored = original;
+
+	stored.rdev++;
+	stored.old = true;
+	check(verdict_adoption(&stamp, &named, &stored) == ADOPT_YES);
+	named.boot--;
+	check(verdict_adoption(&stamp, &named, &stored) == ADOPT_UNSTAMPED);
+}
+
+static void short_journal_keeps_its_owner(void)
+{
+	struct journal_facts f = { CONTENT_DAMAGED, true, 801, ID, SELF };
+
+	check(verdict_may_overwrite(&f, ID, SELF));
+	check(verdict_adoption(&stamp, &original, &f) == ADOPT_SECOND);
+	f.node++;
+	check(!verdict_may_overwrite(&f, ID, SELF));
+	check(verdict_adoption(&stamp, &original, &f) == ADOPT_YES);
+}
+
 static void only_own_journal_may_be_overwritten(void)
 {
 	struct journal_facts f = { CONTENT_MISSING };
@@ -209,13 +239,26 @@ static void winner_needs_a_quorum_and_no_running_loser(void)
 	check(objects(&o, DOUBT_NONE, 0));
 	tell(&o, 4, "journal-bad", 0);
 	check(objects(&o, DOUBT_TOO_FEW, 0));
-	tell(&o, 4, "log-diverged", 2);
+	tell(&o, 4, "log-diverged", 5);
 	tell(&o, 2, "log-diverged", SELF);
 	check(objects(&o, DOUBT_TOO_FEW, 0));
 	tell(&o, 2, "log-diverged", 4);
 	check(objects(&o, DOUBT_RIVAL, 4));
 	o = group_of(5, SELF, N(3) | N(4) | N(5), NEED_WINNER);
 	check(objects(&o, DOUBT_SILENT, 2));
+}
+
+static void loser_that_names_a_silent_winner_is_a_rival(void)
+{
+	const struct others start = group_of(3, SELF, N(2) | N(3), NEED_WINNER);
+	struct others o = start;
+
+	check(objects(&o, DOUBT_NONE, 0));
+	tell(&o, 3, "log-diverged", 2);
+	check(objects(&o, DOUBT_RIVAL, 3));
+	o = start;
+	tell(&o, 3, "stranger", 2);
+	check(objects(&o, DOUBT_RIVAL, 3));
 }
 
 static void recovered_winner_is_a_quorum_alone(void)
@@ -232,6 +275,9 @@ int main(void)
 	run(last_used_journal_is_adopted_unless_the_stored_path_may_have_it);
 	run(without_a_stamp_only_the_same_device_is_adopted);
 	run(copy_and_given_up_journal_are_refused);
+	run(damaged_journal_is_not_adopted);
+	run(old_copy_at_the_stored_path_is_not_the_original);
+	run(short_journal_keeps_its_owner);
 	run(only_own_journal_may_be_overwritten);
 	run(switch_needs_a_quorum_that_answers);
 	run(larger_quorum_counts);
@@ -239,6 +285,7 @@ int main(void)
 	run(findings_of_a_voter_count);
 	run(only_a_single_damaged_host_acts);
 	run(winner_needs_a_quorum_and_no_running_loser);
+	run(loser_that_names_a_silent_winner_is_a_rival);
 	run(recovered_winner_is_a_quorum_alone);
 	return finish();
 }

@@ -26,12 +26,12 @@ static int check_device(const struct stored *s, const char *path, const struct d
 	char conf[PATH_MAX];
 
 	journal_examine(path, true, &named);
-	journal_examine(old, false, &stored);
+	journal_examine(old, true, &stored);
 	switch (verdict_adoption(stamp, &named, &stored)) {
 	case ADOPT_YES:
 		return EXIT_DONE;
 	case ADOPT_UNSTAMPED:
-		fail(OLD_COPY "this host has no record of the device that it has used last: if you know that it is the original, put its name into \"%s\" while the group is stopped",
+		fail(OLD_COPY "this host has no record of the original device: if you know that this is the one, put its name into \"%s\" while the group is stopped",
 		     path, stored_path(s->spec.name, STORED_CONF, conf));
 		break;
 	case ADOPT_GIVEN_UP:
@@ -92,9 +92,5 @@ int adopt_undo(struct ctl *ctl, const char *name, const struct adopted *a)
 	if (!rc && a->stamp.known)
 		rc = stamp_write(&s, &a->stamp);
 	stored_unlock(lock);
-	if (rc)
-		return rc;
-	fail("the device has an old copy of this node's journal, because a member has seen later writes: the journal is \"%s\" again; name the device that the node has used last",
-	     a->before);
-	return EXIT_REFUSED;
+	return rc;
 }

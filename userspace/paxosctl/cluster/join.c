@@ -28,6 +28,7 @@
  * @journal: path of its journal, empty = the default
  * @words: what the operator gives up
  * @adopted: the stored journal has got the name @journal
+ * @restores: the command is "backup restore", which has made its own checks
  * @fresh: this run has stored the configuration
  * @kept: the host had the key before
  * @made: this run has made the journal's file
@@ -38,6 +39,7 @@ struct join {
 	char journal[PATH_MAX];
 	struct replacement words;
 	struct adopted adopted;
+	bool restores;
 	bool fresh;
 	bool kept;
 	bool made;
@@ -201,6 +203,19 @@ static int remove_failed(struct ctl *ctl, const char *name)
 	return EXIT_REFUSED;
 }
 
+/* After a boot, a spare may have the name of the journal's device. */
+static int check_blank_device(struct ctl *ctl, const struct stored *s, const struct join *j)
+{
+	struct journal_facts f;
+
+	if (j->fresh || j->restores || j->words.replace || !s->founded)
+		return EXIT_DONE;
+	journal_examine(s->spec.journal, false, &f);
+	if (!f.device || f.content != CONTENT_BLANK)
+		return EXIT_DONE;
+	return others_allow(ctl, s, NEED_QUORUM, 0);
+}
+
 /* A running node keeps its journal. A failed one starts again, because its disk may be new. */
 static int provide_journal(struct ctl *ctl, const struct stored *s, struct join *j)
 {
@@ -219,7 +234,8 @@ static int provide_journal(struct ctl *ctl, const struct stored *s, struct join 
 		return rc;
 	/* A new disk may lack the directory, although the configuration has survived. */
 	mkdir(store_root(), 0755);
-	return journal_provide(s->spec.journal, group_log_size(&s->spec.group), &j->made);
+	return check_blank_device(ctl, s, j) ? :
+	       journal_provide(s->spec.journal, group_log_size(&s->spec.group), &j->made);
 }
 
 /* Take back a first run that has failed, so that the next one can use a better file. */
@@ -377,13 +393,15 @@ static int install(struct ctl *ctl, struct stored *s, struct join *j)
 	rc = rc ? : stored_start(ctl, name);
 	if (rc && j->fresh)
 		undo(ctl, s, j);
+	if (rc && *j->adopted.before)
+		adopt_undo(ctl, name, &j->adopted);
 	stored_unlock(lock);
 	return rc ? : enable_service(ctl);
 }
 
 int cluster_install(struct ctl *ctl, struct stored *s)
 {
-	struct join j = { .node = 0 };
+	struct join j = { .restores = true };
 
 	return install(ctl, s, &j);
 }
@@ -415,6 +433,13 @@ static int fail_mistaken(struct ctl *ctl, const struct stored *s, const struct j
 		fail("this host is not node %u, because it gets that node's datagrams: run \"paxosctl cluster leave %s force\", and join as the node that has its public address",
 		     s->spec.group.node, s->spec.name);
 	}
+	return EXIT_REFUSED;
+}
+
+static int fail_old(const struct join *j)
+{
+	fail("the device has an old copy of this node's journal, because a member has seen later writes: the journal is \"%s\" again; name the device that the node has used last",
+	     j->adopted.before);
 	return EXIT_REFUSED;
 }
 
@@ -545,7 +570,7 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 		flags |= AWAIT_TRY;
 	rc = await_node(ctl, name, flags, timeout);
 	if (rc == AWAIT_OLD)
-		return adopt_undo(ctl, name, &j.adopted);
+		return adopt_undo(ctl, name, &j.adopted) ? : fail_old(&j);
 	if (rc == AWAIT_OTHER_KEY)
 		return fail_key(ctl, &s, &j);
 	if (rc == AWAIT_MISTAKEN)

@@ -5,6 +5,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -49,10 +50,40 @@ static int await_spare(struct ctl *ctl, const struct stored *s)
 	return EXIT_DONE;
 }
 
+/* Name the files that "cluster join ... replace" has left beside @journal. */
+static void note_other_journals(struct ctl *ctl, const char *journal)
+{
+	const struct dirent *entry;
+	char path[PATH_MAX], *base;
+	DIR *dir;
+
+	if (!realpath(journal, path))
+		snprintf(path, sizeof(path), "%s", journal);
+	base = strrchr(path, '/');
+	if (!base)
+		return;
+	*base++ = '\0';
+	dir = opendir(*path ? path : "/");
+	if (!dir)
+		return;
+	while ((entry = readdir(dir))) {
+		const char *suffix;
+
+		if (strncmp(entry->d_name, base, strlen(base)))
+			continue;
+		suffix = entry->d_name + strlen(base);
+		if (!fnmatch(".old.*", suffix, 0) || !strcmp(suffix, ".new"))
+			note(ctl, "\"%s/%s\" stays: it is left from a replacement of the journal",
+			     path, entry->d_name);
+	}
+	closedir(dir);
+}
+
 static int delete_journal(struct ctl *ctl, const char *path)
 {
 	struct stat status;
 
+	note_other_journals(ctl, path);
 	if (!stat(path, &status) && S_ISBLK(status.st_mode))
 		note(ctl, "the device \"%s\" is not erased", path);
 	else if (*path && unlink(path) && errno != ENOENT)
@@ -81,6 +112,9 @@ static int delete_snapshots(struct ctl *ctl, const char *name, uint32_t node, bo
 			continue;
 		if (!force && !fnmatch("foreign.*", entry->d_name, 0))
 			note(ctl, "\"%s/%s\" stays, because it is the snapshot of another group",
+			     path, entry->d_name);
+		else if (!fnmatch("state.old.*", entry->d_name, 0))
+			note(ctl, "\"%s/%s\" stays, because it has the snapshots of a losing log",
 			     path, entry->d_name);
 		else if (unlinkat(dirfd(dir), entry->d_name, 0) && errno != EISDIR &&
 			 errno != ENOENT)

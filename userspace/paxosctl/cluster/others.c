@@ -54,7 +54,7 @@ static int refuse(const char *name, const struct others *o, struct objection obj
 		fail("the other voters of \"%s\" are no quorum without this node, so its journal is kept: bring it back, or follow \"Recover from a lost majority\" in the manual",
 		     name);
 	else if (o->need == NEED_QUORUM)
-		fail("the other voters of \"%s\" are not known to be a working quorum, because node %u %s: fix that first; if this host's device only has a new name, give that with \"journal PATH\"; add \"replace\" only if the journal is lost for good",
+		fail("the other voters of \"%s\" are not known to be a working quorum, because node %u %s: fix that first; if this host's device only has a new name, give that with \"journal PATH\"; use \"journal PATH replace\" only if the journal is lost for good",
 		     name, objection.node, faults[objection.doubt]);
 	else
 		fail("node %u %s, so this journal is kept: see \"paxosctl group health %s\" there, and fix that first; if a quorum works without both nodes, \"journal PATH replace\" switches to a new journal anyway",

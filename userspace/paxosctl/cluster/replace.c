@@ -149,8 +149,9 @@ static int replace_device(struct ctl *ctl, struct stored *s, const struct replac
 		     path);
 		return EXIT_REFUSED;
 	}
-	if ((f->node || f->content == CONTENT_DAMAGED) && !r->overwrite) {
-		fail("the journal is on the device \"%s\", where no copy of it can be kept: add \"overwrite\" to destroy it, or \"journal PATH\" with a new place",
+	/* A device that begins with zeros may still hold data. */
+	if (!r->overwrite) {
+		fail("\"%s\" is a device, so no copy of its content can be kept: add \"overwrite\" to destroy that, or \"journal PATH\" with a new place",
 		     path);
 		return EXIT_REFUSED;
 	}
@@ -230,7 +231,7 @@ int replace_in_place(struct ctl *ctl, struct stored *s, const struct replacement
 	if (f.device)
 		return replace_device(ctl, s, r, &f);
 	if (f.content == CONTENT_LATER ||
-	    (f.node && !journal_is_of(&f, s->spec.group.id, s->spec.group.node))) {
+	    journal_is_foreign(&f, s->spec.group.id, s->spec.group.node)) {
 		fail("\"%s\" is the journal of another node or of a later release, and stays as it is: add \"journal PATH\" with a new place",
 		     path);
 		return EXIT_REFUSED;

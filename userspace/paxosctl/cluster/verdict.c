@@ -19,20 +19,29 @@ enum adoption verdict_adoption(const struct device_stamp *stamp, const struct jo
 
 	if (stored->device && stored->rdev == named->rdev && is_original)
 		return ADOPT_YES;
-	if (is_original || stored->content == CONTENT_DAMAGED || stored->content == CONTENT_UNREAD)
+	if ((is_original && !stored->old) || stored->content == CONTENT_UNREAD ||
+	    (stored->content == CONTENT_DAMAGED &&
+	     !journal_is_foreign(stored, named->id, named->node)))
 		return ADOPT_SECOND;
 	if (!stamp->known)
 		return ADOPT_UNSTAMPED;
 	if (named->boot && !has_incarnation(named, stamp))
 		return ADOPT_GIVEN_UP;
-	return named->old || named->boot < stamp->boot ? ADOPT_OUTDATED : ADOPT_YES;
+	if (named->old || named->broken)
+		return ADOPT_OUTDATED;
+	if (named->boot >= stamp->boot)
+		return ADOPT_YES;
+	/* The start of an old copy at the stored path has renewed the stamp. */
+	return is_original ? ADOPT_UNSTAMPED : ADOPT_OUTDATED;
 }
 
 /* Damaged superblocks name no owner, but show that the device has held a journal. */
 bool verdict_may_overwrite(const struct journal_facts *f, uint32_t id, uint32_t node)
 {
+	if (journal_is_foreign(f, id, node))
+		return false;
 	return f->content == CONTENT_BLANK || f->content == CONTENT_DAMAGED ||
-	       (f->content == CONTENT_JOURNAL && !f->node) || journal_is_of(f, id, node);
+	       f->content == CONTENT_JOURNAL;
 }
 
 struct others others_of(const struct stored *s, enum requirement need, uint32_t winner)
@@ -105,8 +114,13 @@ void others_add_status(struct others *o, uint32_t node, const struct status *s)
 			o->changing |= nodes_only(node);
 		if (!strcmp(f->id, "log-diverged"))
 			o->marked |= nodes_only(node);
-		if (names_rivals && is_one_of(f->id, other_log))
+		if (!is_one_of(f->id, other_log))
+			continue;
+		/* A winner without the mark, or with release 0.7, does not name its rivals. */
+		if (names_rivals)
 			o->rivals |= named & ~nodes_only(o->self);
+		else if (f->node == o->winner)
+			o->rivals |= nodes_only(node);
 	}
 }
 

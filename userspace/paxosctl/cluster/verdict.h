@@ -13,7 +13,7 @@ enum adoption {
 	ADOPT_YES,
 	ADOPT_UNSTAMPED,	/* the host does not know which journal it has used last */
 	ADOPT_GIVEN_UP,
-	ADOPT_OUTDATED,		/* it lacks a later start, or is marked as old */
+	ADOPT_OUTDATED,		/* it lacks a later start, is damaged, or is marked as old */
 	ADOPT_SECOND,		/* the stored path may still have the journal */
 };
 

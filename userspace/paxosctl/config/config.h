@@ -112,7 +112,7 @@ enum journal_content {
 	CONTENT_UNREAD,		/* the path exists, and cannot be read */
 	CONTENT_BLANK,
 	CONTENT_OTHER,		/* data that is no journal */
-	CONTENT_DAMAGED,	/* a journal without a valid superblock */
+	CONTENT_DAMAGED,	/* a journal that is cut short, or has no valid superblock */
 	CONTENT_LATER,		/* a journal in the format of a later release */
 	CONTENT_JOURNAL,
 };
@@ -123,16 +123,22 @@ struct journal_facts {
 	bool device;
 	dev_t rdev;
 	uint32_t id;		/* of the group */
-	uint32_t node;		/* 0 = no node has used a journal here */
+	uint32_t node;		/* 0 = no valid superblock names one */
 	uint32_t boot;		/* 0 = there is no batch */
 	uint8_t incarnation[16];
 	bool old;
 	bool diverged;
+	bool broken;		/* later batches are damaged or cannot be read */
 };
 
 static inline bool journal_is_of(const struct journal_facts *f, uint32_t id, uint32_t node)
 {
 	return f->content == CONTENT_JOURNAL && f->id == id && f->node == node;
+}
+
+static inline bool journal_is_foreign(const struct journal_facts *f, uint32_t id, uint32_t node)
+{
+	return f->node && (f->id != id || f->node != node);
 }
 
 int do_journal(struct ctl *ctl, int argc, char **argv);

@@ -455,7 +455,7 @@ static void read_last_batch(struct journal *j, struct journal_facts *f)
 		uint8_t bytes[PAXOS_BATCH_NODE_MAX];
 	} last = { .node.boot = 0 };
 
-	paxos_ring_check(&j->ring, &j->reader, last.bytes);
+	f->broken = paxos_ring_check(&j->ring, &j->reader, last.bytes) < 0;
 	f->boot = be32toh(last.node.boot);
 	memcpy(f->incarnation, last.node.incarnation, sizeof(f->incarnation));
 	f->old = last.node.flags & PAXOS_JOURNAL_OLD;
@@ -481,11 +481,11 @@ void journal_examine(const char *path, bool whole, struct journal_facts *f)
 		return;
 	j.disk.blocks = (uint64_t)lseek(j.fd, 0, SEEK_END) / BLOCK;
 	f->content = read_content(&j);
-	if (f->content == CONTENT_JOURNAL) {
+	if (j.reader.supers) {
 		f->id = j.ring.group;
 		f->node = j.ring.node;
 	}
-	if (f->node && whole)
+	if (f->content == CONTENT_JOURNAL && f->node && whole)
 		read_last_batch(&j, f);
 	close(j.fd);
 }
