@@ -12,11 +12,12 @@ import room
 from crowd import PREFIX, heap
 from large import MIB, Start, Writers, fill, lose_store, read_back
 from rpc import Rpc
-from servers import Etcd, Group, cpu_ms, etcdctl_line, ports, refuses
+from servers import Etcd, Group, Server, cpu_ms, etcdctl_line, ports, refuses
 
 SMALL, LARGE = 200 * MIB, 1536 * MIB
 LONG = 1800
 seconds = {}    # of a rebuild, by its size
+starts = {}     # likewise, by the kind of server and the size
 
 
 def check_heap(start, count):
@@ -36,7 +37,8 @@ def time_start(server, size):
     began = time.monotonic()
     server.launch()
     ktap.wait_for(server.is_ready, LONG)
-    ktap.note(f"{size // MIB} MiB: started in {time.monotonic() - began:.1f} s")
+    took = starts[type(server), size] = time.monotonic() - began
+    ktap.note(f"{size // MIB} MiB: started in {took:.2f} s")
 
 
 def rebuild(size):
@@ -109,6 +111,10 @@ def rebuild_is_timed_beside_etcd():
     assert small <= 2 and large <= 3.5, (small, large)
 
 
+def large_store_starts_about_as_fast_as_etcd():
+    assert starts[Server, LARGE] <= 1.2 * starts[Etcd, LARGE], starts
+
+
 def full_store_is_read_back_after_a_restart():
     with Group(1, log_size="128M") as group:
         server = group[1]
@@ -147,4 +153,5 @@ def scattered_compaction_takes_little_disk_and_heap():
 
 
 ktap.run([rebuild_under_writes_grows_linearly, rebuild_is_timed_beside_etcd,
-          full_store_is_read_back_after_a_restart, scattered_compaction_takes_little_disk_and_heap])
+          large_store_starts_about_as_fast_as_etcd, full_store_is_read_back_after_a_restart,
+          scattered_compaction_takes_little_disk_and_heap])
