@@ -222,6 +222,17 @@ enum paxosnl_status paxosnl_log_withdraw(struct paxosnl_log *log)
 	return PAXOSNL_OK;
 }
 
+enum paxosnl_status paxosnl_log_quarantine(struct paxosnl_log *log, enum paxosnl_quarantine what)
+{
+	return PAXOSNL_OK;
+}
+
+/* The interval stays 0, because the thread of a scrub would make a run unrepeatable. */
+enum paxosnl_status paxosnl_log_scrub(struct paxosnl_log *log, struct paxosnl_scrub *scrub)
+{
+	return PAXOSNL_OK;
+}
+
 enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log)
 {
 	return PAXOSNL_OK;
