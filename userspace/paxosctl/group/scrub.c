@@ -64,12 +64,12 @@ struct part {
 };
 
 static void __attribute__((format(printf, 3, 4)))
-part_end(struct part *p, enum result result, const char *format, ...)
+part_end(struct part *p, enum result verdict, const char *format, ...)
 {
 	va_list args;
 
 	p->has_ended = true;
-	p->result = result;
+	p->result = verdict;
 	va_start(args, format);
 	vsnprintf(p->why, sizeof(p->why), format, args);
 	va_end(args);
