@@ -209,6 +209,8 @@ slow_backup() {
 	paxosctl cluster create "$group" "$(address 1)" file hosts
 	serve 1
 	ctl 1 backup restore slow/backup hosts hosts
+	# Without the socket a server exits, and no unit starts it again here.
+	wait_for 20 on 1 sh -c 'test -S "$PAXOS_RUN_DIR/$0/write"' "$group"
 	start_servers 1
 	await_servers 1
 	post 1 /v3/kv/range '{"key": "YQ=="}' | grep cHJlY2lvdXM=
