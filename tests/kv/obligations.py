@@ -721,7 +721,10 @@ def e17_no_put_waits_for_a_flush_until_too_much_is_unflushed():
             assert count < 70
             server.call("Put", key=b"%d" % count, value=bytes(1 << 20))
             count += 1
-        assert count >= 60 and not server.is_ready()
+        # A Put takes 1 MiB and 64 KiB. A commit, a scrub and a save each add up to 1 MiB, if they
+        # begin when only some parts of a value have arrived.
+        assert count >= 58, count
+        assert not server.is_ready()
         assert next(health) == b"\x08\x02"
         applied = Gateway(server.url).call("Status")["raftIndex"]
         group.ctl(1, "log", "append", "demo", "topic", "kv", "-", input=b"waits\n")
