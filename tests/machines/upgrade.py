@@ -5,7 +5,8 @@ The test that tests/machines/upgrade runs. Each machine runs the module, the too
 one release, $RELEASE or "new": a candidate, a helper, a monitor, the application tally.c, and a
 client whose values come from this program. machine.py explains the arguments. The group of 193a4f17
 is set up by hand. With a later release the hosts join, and the service runs candidate and helper.
-From 0.4 on, the group is encrypted until the last step.
+From 0.4 on, the group is encrypted until the last step. Release 0.7 also meets a node that is
+marked as diverged, and gets its journal.
 
 Before a machine changes its release, its client gets all outstanding results. The other two clients
 go on. The values are the numbers from 1 on, so tally.c can tell whether it got each exactly once.
@@ -18,6 +19,7 @@ import itertools
 import json
 import os
 import random
+import subprocess
 import sys
 import threading
 import time
@@ -35,6 +37,8 @@ LENGTHS = [0] * 10 + [500] * 3 + [5000] * 2 + [32768]
 # A node asks a peer for its version after 0, 1, 3, 7... seconds, and 193a4f17 drops each question.
 DROPS = 16          # for each start of either node, within the time limit of the test
 PINGS = 20          # from one peer in a second, at most
+DIVERGED, EQUIVOCATED, OLD_VOTES = 16, 32, 64   # PAXOS_JOURNAL_*
+JOURNAL_FLAG = os.path.abspath(f'{os.path.dirname(__file__)}/../selftests/programs/journal_flag.py')
 INVALID = 'short version length padding field auth tag large bundle digest equivocation ' \
     'disagreement'.split()
 
@@ -172,8 +176,11 @@ class Host(Machine):
             if counters[f'drop-{name}']:
                 sys.exit(f'node {self.node} has drop-{name} {counters[f"drop-{name}"]}')
 
-    def stop(self, cut):
-        """End the release in good order, or by a power cut. Returns what it says of its files."""
+    def stop(self, cut, flags=0):
+        """
+        End the release in good order, or by a power cut, after which the journal gets the flags.
+        Returns what the release says of its files.
+        """
         self.load.end()
         self.store_conf()
         self.kill('application')
@@ -184,6 +191,9 @@ class Host(Machine):
         if cut:
             self.power_off()
             self.check_kernel()
+            if flags:
+                subprocess.run([sys.executable, '-B', JOURNAL_FLAG, f'disk.{self.node}',
+                                str(flags)], check=True)
             self.resume()
             self.begin_host('true')
             self.end()
@@ -432,6 +442,31 @@ def end_encryption():
     wait_under_load('its end', lambda: not any(host.group()['encrypted'] for host in hosts))
 
 
+def check_marked(host):
+    """The other nodes are old, so only their hashes can confirm the log of this one."""
+    wait_under_load('a barrier', lambda: host.succeeds(f'/{OLD}/paxosctl log barrier g'))
+    host.load = Client(host)
+    serve()
+    faults = host.run('paxosctl -j group health g; true')
+    if 'log-diverged' not in faults or 'equivocation' not in faults:
+        sys.exit(f'node {host.node} is not marked: {faults}')
+    host.run(f'/{OLD}/paxosctl group show g | grep "state voting"')
+    for peer in others(host):
+        wait_under_load('health', lambda: peer.succeeds('paxosctl group health g'))
+
+
+def go_back_with_flags(host):
+    host.start('new', host.stop(cut=True, flags=DIVERGED | EQUIVOCATED))
+    check_marked(host)
+    host.start('new', host.stop(cut=True))
+    check_marked(host)
+    print('ok a marked node works with old nodes and an old tool, and keeps its marks', flush=True)
+    host.start(OLD, host.stop(cut=True, flags=OLD_VOTES))
+    end_step('the old release runs on a journal with the new flags', 0)
+    switch(host, 'new')
+    end_step('the host is upgraded again, and has no marks', 0)
+
+
 def upgrade_joined():
     one, two, three = hosts
     join()
@@ -439,6 +474,8 @@ def upgrade_joined():
     end_step('three old hosts join, decide values, and trim their logs', 1)
     switch(three, 'new', away=True)
     end_step('a follower starts the new service, and gets a snapshot from an old one', 0)
+    if OLD == '6dd4abf3':
+        go_back_with_flags(three)
     two.reload()
     end_step('a follower reloads the module under its old service', 0)
     one.reload()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""journal_flag.py JOURNAL FLAG: set a flag in the last batch of a journal that has not wrapped."""
+"""journal_flag.py JOURNAL FLAG: set a flag in the last batch of a journal."""
 
 import struct
 import sys
@@ -7,6 +7,7 @@ import sys
 BLOCK = 4096
 SUPERS = 2
 FLAGS = 20  # offset in struct paxos_journal_node
+BATCH_MAX = 64 * BLOCK
 MASK = 2**64 - 1
 
 
@@ -32,20 +33,25 @@ def siphash13(key, data):
     return v[0] ^ v[1] ^ v[2] ^ v[3]
 
 
-def last_batch(journal):
-    at, last = SUPERS * BLOCK, None
-    while True:
-        length, node = struct.unpack_from('>2I', journal, at + 24)
-        if not length:
-            return last
-        last = at, length, node
-        at += -(-length // BLOCK) * BLOCK
+def last_batch(key, ring):
+    """Returns the offset and the bytes of the intact batch with the highest number."""
+    heads = [(*struct.unpack_from('>QI', ring, at + 16), at) for at in range(0, len(ring), BLOCK)]
+    for _, length, at in sorted(heads, reverse=True):
+        if 0 < length <= BATCH_MAX:
+            batch = (ring + ring)[at:at + length]
+            if batch[:8] == struct.pack('>Q', siphash13(key, batch[8:])):
+                return at, batch
+    sys.exit('the journal has no batch')
 
 
 with open(sys.argv[1], 'r+b') as file:
     journal = bytearray(file.read())
-    at, length, node = last_batch(journal)
-    journal[at + node + FLAGS] |= int(sys.argv[2])
-    struct.pack_into('>Q', journal, at, siphash13(journal[24:40], journal[at + 8:at + length]))
-    file.seek(at)
-    file.write(journal[at:at + length])
+    key, blocks = struct.unpack_from('>16s8xQ', journal, 24)
+    ring = journal[SUPERS * BLOCK:blocks * BLOCK]
+    at, batch = last_batch(key, ring)
+    node, = struct.unpack_from('>I', batch, 28)
+    batch[node + FLAGS] |= int(sys.argv[2])
+    struct.pack_into('>Q', batch, 0, siphash13(key, batch[8:]))
+    for offset in range(0, len(batch), BLOCK):
+        file.seek(SUPERS * BLOCK + (at + offset) % len(ring))
+        file.write(batch[offset:offset + BLOCK])
