@@ -71,6 +71,28 @@ static void old_copy_at_the_stored_path_is_not_the_original(void)
 	check(verdict_adoption(&stamp, &named, &stored) == ADOPT_UNSTAMPED);
 }
 
+static void device_on_trial_yields_only_to_one_with_later_writes(void)
+{
+	struct journal_facts copy = original, named = original;
+	struct device_stamp trial;
+
+	copy.rdev++;
+	copy.batches = 10;
+	trial = verdict_trial(&stamp, &copy);
+	copy.boot++;
+	copy.batches = 20;
+	/* The copy gets yet another name. */
+	trial = verdict_trial(&trial, &copy);
+	named.batches = 10;
+	check(verdict_adoption(&trial, &named, &copy) == ADOPT_SECOND);
+	named.batches = 11;
+	check(verdict_adoption(&trial, &named, &copy) == ADOPT_YES);
+	check(verdict_adoption(&trial, &named, &missing) == ADOPT_YES);
+	check(verdict_adoption(&stamp, &named, &copy) == ADOPT_SECOND);
+	trial = verdict_trial(&trial, &named);
+	check(verdict_adoption(&trial, &copy, &named) == ADOPT_SECOND);
+}
+
 static void short_journal_keeps_its_owner(void)
 {
 	struct journal_facts f = { CONTENT_DAMAGED, true, 801, ID, SELF };
@@ -270,6 +292,19 @@ static void recovered_winner_is_a_quorum_alone(void)
 	check(objects(&o, DOUBT_TOO_FEW, 0));
 }
 
+static void invited_node_needs_a_member_that_misses_no_voter(void)
+{
+	struct others o = group_of(3, SELF, N(2), NEED_QUORUM);
+
+	check(objects(&o, DOUBT_SILENT, 3));
+	o.need = NEED_ANY_QUORUM;
+	check(objects(&o, DOUBT_NONE, 0));
+	tell(&o, 2, "voter-no-vote", SELF);
+	check(objects(&o, DOUBT_SILENT, 3));
+	o = group_of(3, SELF, 0, NEED_ANY_QUORUM);
+	check(objects(&o, DOUBT_SILENT, 2));
+}
+
 int main(void)
 {
 	run(last_used_journal_is_adopted_unless_the_stored_path_may_have_it);
@@ -277,6 +312,7 @@ int main(void)
 	run(copy_and_given_up_journal_are_refused);
 	run(damaged_journal_is_not_adopted);
 	run(old_copy_at_the_stored_path_is_not_the_original);
+	run(device_on_trial_yields_only_to_one_with_later_writes);
 	run(short_journal_keeps_its_owner);
 	run(only_own_journal_may_be_overwritten);
 	run(switch_needs_a_quorum_that_answers);
@@ -287,5 +323,6 @@ int main(void)
 	run(winner_needs_a_quorum_and_no_running_loser);
 	run(loser_that_names_a_silent_winner_is_a_rival);
 	run(recovered_winner_is_a_quorum_alone);
+	run(invited_node_needs_a_member_that_misses_no_voter);
 	return finish();
 }

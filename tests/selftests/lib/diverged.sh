@@ -64,5 +64,5 @@ renew() {
 	rm -r "disk/$1/g.journal" "disk/$1/g.node$1"
 	ctl 3 cluster export g file "exported.$1"
 	serve "$1"
-	ctl "$1" cluster join "exported.$1" timeout 60000
+	join_empty "$1" "exported.$1" timeout 60000
 }

@@ -7,6 +7,7 @@ a "wrong" step may end as they like. The same checks follow both, see mishaps_mo
 
 import os
 import random
+import shutil
 import sys
 import time
 
@@ -144,7 +145,10 @@ class Operator:
         if right and not host.is_empty() and open(f"{host.etc}/service/{GROUP}.key").read() != \
                 open(key := f"{self.group.live[0].etc}/service/{GROUP}.key").read():
             self.run(host, words, False, 5)
-            self.run(host, f"group set {GROUP} key {key}")
+            if host.ask("group show"):
+                self.run(host, f"group set {GROUP} key {key}")
+            else:
+                shutil.copy(key, f"{host.etc}/service")
         return not self.run(host, words, right, 2).status
 
     # The steps. Each returns whether it has succeeded.

@@ -19,15 +19,15 @@ bool adopt_is_meant(const struct stored *s, const char *path)
 	return journal_is_of(&f, s->spec.group.id, s->spec.group.node);
 }
 
-static int check_device(const struct stored *s, const char *path, const struct device_stamp *stamp)
+static int check_device(const struct stored *s, const char *path, const struct device_stamp *stamp,
+			const struct journal_facts *named)
 {
-	struct journal_facts named, stored;
 	const char *old = s->spec.journal;
+	struct journal_facts stored;
 	char conf[PATH_MAX];
 
-	journal_examine(path, true, &named);
 	journal_examine(old, true, &stored);
-	switch (verdict_adoption(stamp, &named, &stored)) {
+	switch (verdict_adoption(stamp, named, &stored)) {
 	case ADOPT_YES:
 		return EXIT_DONE;
 	case ADOPT_UNSTAMPED:
@@ -59,11 +59,14 @@ int adopt_device(struct ctl *ctl, struct stored *s, const char *path, struct ado
 {
 	const char *name = s->spec.name;
 	struct paxosnl_group group;
+	struct journal_facts named;
+	struct device_stamp trial;
 	bool runs;
 	int rc;
 
 	a->stamp = stamp_read(s);
-	rc = disk_check_place(ctl, path) ? : check_device(s, path, &a->stamp) ? :
+	journal_examine(path, true, &named);
+	rc = disk_check_place(ctl, path) ? : check_device(s, path, &a->stamp, &named) ? :
 	     cluster_find(ctl, name, &group, &runs);
 	if (rc)
 		return rc;
@@ -73,10 +76,10 @@ int adopt_device(struct ctl *ctl, struct stored *s, const char *path, struct ado
 		return EXIT_REFUSED;
 	}
 	memcpy(a->before, s->spec.journal, sizeof(a->before));
-	return store_path_of(s, path);
+	trial = verdict_trial(&a->stamp, &named);
+	return store_path_of(s, path) ? : stamp_write(s, &trial);
 }
 
-/* The start of the copy has renewed the stamp, which would keep the original out. */
 int adopt_undo(struct ctl *ctl, const char *name, const struct adopted *a)
 {
 	const int lock = stored_lock(name);

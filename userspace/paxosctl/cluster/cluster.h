@@ -16,11 +16,13 @@
  * @replace: give up the journal
  * @overwrite: even if it is on a device, where it cannot be kept
  * @winner: give up the snapshots too, for the log of this node; 0 = the logs are equal
+ * @learners: the learners of the group file, bit N - 1 for node N
  */
 struct replacement {
 	bool replace;
 	bool overwrite;
 	uint32_t winner;
+	uint64_t learners;
 };
 
 /* cluster.c */
@@ -127,6 +129,9 @@ int adopt_undo(struct ctl *ctl, const char *name, const struct adopted *a);
 
 /* Refuse unless the other hosts can spare the journal of @s. The caller holds stored_lock(). */
 int others_allow(struct ctl *ctl, const struct stored *s, enum requirement need, uint32_t winner);
+
+/* Likewise for a switch to an empty journal, unless @r has the word "replace". */
+int others_allow_empty(struct ctl *ctl, const struct stored *s, const struct replacement *r);
 
 /* replace.c; the caller holds stored_lock() */
 

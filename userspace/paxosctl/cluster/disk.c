@@ -192,12 +192,9 @@ static int check_spare(struct ctl *ctl, const struct stored *s)
 
 static int check_others(struct ctl *ctl, struct stored *s, const struct replacement *r)
 {
-	int rc;
-
 	if (r->winner)
 		return replace_yield(ctl, s, r->winner);
-	rc = check_spare(ctl, s);
-	return rc || r->replace || !s->founded ? rc : others_allow(ctl, s, NEED_QUORUM, 0);
+	return check_spare(ctl, s) ? : others_allow_empty(ctl, s, r);
 }
 
 /* A job of the service that hangs on the old disk blocks the jobs for the new one. */

@@ -189,7 +189,7 @@ static int read_own(struct stored *s, const struct join *j)
 }
 
 /* The journal of a failed node may be gone, so only a quorum of the others can replace its log. */
-static int remove_failed(struct ctl *ctl, const char *name)
+static int check_failed(struct ctl *ctl, const char *name)
 {
 	struct census c = { ctl->nl, name };
 	struct paxosnl_group group;
@@ -197,23 +197,32 @@ static int remove_failed(struct ctl *ctl, const char *name)
 	if (census_watch(&c) || paxosnl_group_get(ctl->nl, name, &group))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	if (!group.has_identity || !group.prefix || margin_spares(&c.facts, nodes_only(group.node)))
-		return group_remove(ctl, name, group.journal_file);
+		return EXIT_DONE;
 	fail("this node has failed and hears no quorum, so its memory may have the last copy of the log: run \"paxosctl backup save %s FILE stale\", and only then \"paxosctl group stop %s force\"",
 	     name, name);
 	return EXIT_REFUSED;
 }
 
-/* After a boot, a spare may have the name of the journal's device. */
-static int check_blank_device(struct ctl *ctl, const struct stored *s, const struct join *j)
+static int remove_failed(struct ctl *ctl, const char *name)
+{
+	struct paxosnl_group group;
+	bool runs;
+	const int rc = cluster_find(ctl, name, &group, &runs);
+
+	return rc || !runs ? rc : group_remove(ctl, name, group.journal_file);
+}
+
+/* The file may only be moved or unmounted, and after a boot, a spare may have the device's name. */
+static int check_empty_place(struct ctl *ctl, const struct stored *s, const struct join *j)
 {
 	struct journal_facts f;
 
-	if (j->fresh || j->restores || j->words.replace || !s->founded)
+	if (j->fresh || j->restores || !*s->spec.journal)
 		return EXIT_DONE;
 	journal_examine(s->spec.journal, false, &f);
-	if (!f.device || f.content != CONTENT_BLANK)
-		return EXIT_DONE;
-	return others_allow(ctl, s, NEED_QUORUM, 0);
+	if (f.content == CONTENT_MISSING || (f.device && f.content == CONTENT_BLANK))
+		return others_allow_empty(ctl, s, &j->words);
+	return EXIT_DONE;
 }
 
 /* A running node keeps its journal. A failed one starts again, because its disk may be new. */
@@ -229,13 +238,15 @@ static int provide_journal(struct ctl *ctl, const struct stored *s, struct join 
 		return disk_fail_detached(s->spec.journal);
 	rc = rc ? : mount_check(s->spec.journal);
 	if (!rc && runs)
-		rc = remove_failed(ctl, s->spec.name);
-	if (rc || !*s->spec.journal)
+		rc = check_failed(ctl, s->spec.name);
+	if (rc)
 		return rc;
 	/* A new disk may lack the directory, although the configuration has survived. */
 	mkdir(store_root(), 0755);
-	return check_blank_device(ctl, s, j) ? :
-	       journal_provide(s->spec.journal, group_log_size(&s->spec.group), &j->made);
+	rc = check_empty_place(ctl, s, j) ? : remove_failed(ctl, s->spec.name);
+	if (rc || !*s->spec.journal)
+		return rc;
+	return journal_provide(s->spec.journal, group_log_size(&s->spec.group), &j->made);
 }
 
 /* Take back a first run that has failed, so that the next one can use a better file. */
@@ -470,6 +481,17 @@ static unsigned int count_members(const struct stored *s)
 	return count;
 }
 
+static uint64_t learners_of(const struct stored *s)
+{
+	uint64_t learners = 0;
+	unsigned int i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		if (s->member[i].node && s->member[i].role == PAXOS_ROLE_LEARNER)
+			learners |= 1ull << i;
+	return learners;
+}
+
 /*
  * With one host, no other can tell a new group from a replaced disk. The group may have grown
  * since the file was written, so the operator must say which it is.
@@ -559,6 +581,7 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	founded = s.founded;
+	j.words.learners = learners_of(&s);
 	rc = install(ctl, &s, &j);
 	if (rc)
 		return rc;

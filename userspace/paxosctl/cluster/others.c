@@ -21,6 +21,9 @@
 #define AGAIN_MS	500
 #define ANSWER_S	5	/* a member waits 3 s for its own check */
 
+#define LOST_MAJORITY \
+	"follow \"Recover from a lost majority\" or \"Restore a backup\" in the manual"
+
 static int refuse_winner(const char *name, const struct others *o, struct objection objection)
 {
 	if (objection.doubt == DOUBT_SILENT)
@@ -44,17 +47,25 @@ static int refuse(const char *name, const struct others *o, struct objection obj
 		[DOUBT_CHANGING] = "waits for a change of the voters",
 		[DOUBT_RIVAL] = "has another log than the other hosts",
 	};
+	char key[PATH_MAX];
 
+	if (objection.doubt == DOUBT_SILENT && o->other_key & nodes_only(objection.node)) {
+		fail("node %u has another key than this host: copy \"%s\" from a host that works, and repeat this",
+		     objection.node, stored_path(name, STORED_KEY, key));
+		return EXIT_REFUSED;
+	}
 	if (o->need == NEED_WINNER)
 		return refuse_winner(name, o, objection);
 	if (objection.doubt == DOUBT_MARKED)
 		fail("node %u reports that the logs have diverged, so a new journal could choose a history by accident: follow \"Diverged logs\" in the manual",
 		     objection.node);
 	else if (objection.doubt == DOUBT_TOO_FEW)
-		fail("the other voters of \"%s\" are no quorum without this node, so its journal is kept: bring it back, or follow \"Recover from a lost majority\" in the manual",
+		fail("the other voters of \"%s\" are no quorum without this node, so it gets no new journal: bring the old one back, or "
+		     LOST_MAJORITY,
 		     name);
-	else if (o->need == NEED_QUORUM)
-		fail("the other voters of \"%s\" are not known to be a working quorum, because node %u %s: fix that first; if this host's device only has a new name, give that with \"journal PATH\"; use \"journal PATH replace\" only if the journal is lost for good",
+	else if (o->need != NEED_ALL)
+		fail("the other voters of \"%s\" are not known to be a working quorum, because node %u %s: fix that first; if this host's device only has a new name, give that with \"journal PATH\"; use \"journal PATH replace\" only if the journal is lost for good; if most journals are, "
+		     LOST_MAJORITY,
 		     name, objection.node, faults[objection.doubt]);
 	else
 		fail("node %u %s, so this journal is kept: see \"paxosctl group health %s\" there, and fix that first; if a quorum works without both nodes, \"journal PATH replace\" switches to a new journal anyway",
@@ -126,6 +137,7 @@ static int await_consent(struct ctl *ctl, const char *name, const char *group,
 		if (store_init(&st, ctl->nl, group))
 			return fail_kernel(ctl->nl, "cannot ask the other hosts");
 		o = *asked;
+		o.other_key = st.group.has_identity ? 0 : st.group.key_missing;
 		/* The members give a probe the identity when they have heard it. */
 		if (!since && st.group.has_identity)
 			since = now_ms();
@@ -204,4 +216,13 @@ int others_allow(struct ctl *ctl, const struct stored *s, enum requirement need,
 	if (rc && runs)
 		restart_quietly(ctl, name);
 	return rc;
+}
+
+int others_allow_empty(struct ctl *ctl, const struct stored *s, const struct replacement *r)
+{
+	const bool invited = r->learners & nodes_only(s->spec.group.node);
+
+	if (r->replace || !s->founded)
+		return EXIT_DONE;
+	return others_allow(ctl, s, invited ? NEED_ANY_QUORUM : NEED_QUORUM, 0);
 }

@@ -11,17 +11,25 @@ static bool has_incarnation(const struct journal_facts *f, const struct device_s
 	return !memcmp(f->incarnation, stamp->incarnation, sizeof(f->incarnation));
 }
 
+/* Has @f had more writes than the device on trial when that was adopted, and no start since? */
+static bool is_ahead_of_trial(const struct journal_facts *f, const struct device_stamp *stamp)
+{
+	return stamp->trial && f->boot == stamp->boot && f->batches > stamp->trial;
+}
+
 /* A copy from after the last start passes. The members find it old, as at any start. P33b */
 enum adoption verdict_adoption(const struct device_stamp *stamp, const struct journal_facts *named,
 			       const struct journal_facts *stored)
 {
 	const bool is_original = journal_is_of(stored, named->id, named->node);
+	const bool may_be_second = (is_original && !stored->old) ||
+				   stored->content == CONTENT_UNREAD ||
+				   (stored->content == CONTENT_DAMAGED &&
+				    !journal_is_foreign(stored, named->id, named->node));
 
 	if (stored->device && stored->rdev == named->rdev && is_original)
 		return ADOPT_YES;
-	if ((is_original && !stored->old) || stored->content == CONTENT_UNREAD ||
-	    (stored->content == CONTENT_DAMAGED &&
-	     !journal_is_foreign(stored, named->id, named->node)))
+	if (may_be_second && !is_ahead_of_trial(named, stamp))
 		return ADOPT_SECOND;
 	if (!stamp->known)
 		return ADOPT_UNSTAMPED;
@@ -33,6 +41,18 @@ enum adoption verdict_adoption(const struct device_stamp *stamp, const struct jo
 		return ADOPT_YES;
 	/* The start of an old copy at the stored path has renewed the stamp. */
 	return is_original ? ADOPT_UNSTAMPED : ADOPT_OUTDATED;
+}
+
+/* The starts on trial have added batches, so a device that is renamed again keeps its stamp. */
+struct device_stamp verdict_trial(const struct device_stamp *stamp,
+				  const struct journal_facts *named)
+{
+	struct device_stamp trial = { .known = true, .boot = named->boot, .trial = named->batches };
+
+	if (stamp->trial && has_incarnation(named, stamp) && named->boot > stamp->boot)
+		return *stamp;
+	memcpy(trial.incarnation, named->incarnation, sizeof(trial.incarnation));
+	return trial;
 }
 
 /* Damaged superblocks name no owner, but show that the device has held a journal. */
@@ -147,9 +167,15 @@ static bool has_quorum(const struct others *o)
 }
 
 /*
- * A new journal copies whichever member it asks, so no other log may be up. After a recovery, this
- * host's list of voters is void. The winner's voters are then a quorum because it misses none.
+ * After a recovery, this host's list of voters is void. The voters are then a quorum if a member
+ * works and misses none. A member that still counts this node as a voter misses it.
  */
+static bool has_any_quorum(const struct others *o)
+{
+	return has_quorum(o) || (working(o) && !o->blamed);
+}
+
+/* A new journal copies whichever member it asks, so no other log may be up. */
 static struct objection judge_winner(const struct others *o)
 {
 	const uint64_t winner = nodes_only(o->winner);
@@ -158,7 +184,7 @@ static struct objection judge_winner(const struct others *o)
 		return object_to(o, winner);
 	if (o->rivals)
 		return (struct objection){ DOUBT_RIVAL, nodes_first(o->rivals) };
-	if (!(working(o) & winner) || (o->blamed && !has_quorum(o)))
+	if (!(working(o) & winner) || !has_any_quorum(o))
 		return (struct objection){ DOUBT_TOO_FEW };
 	return (struct objection){ DOUBT_NONE };
 }
@@ -178,11 +204,11 @@ struct objection verdict_others(const struct others *o)
 		return (struct objection){ DOUBT_MARKED, nodes_first(o->marked) };
 	if (o->rivals)
 		return (struct objection){ DOUBT_RIVAL, nodes_first(o->rivals) };
-	if (!has_quorum(o))
+	if (o->need == NEED_ANY_QUORUM ? !has_any_quorum(o) : !has_quorum(o))
 		return fault.doubt ? fault : (struct objection){ DOUBT_TOO_FEW };
 	if (o->changing)
 		return (struct objection){ DOUBT_CHANGING, nodes_first(o->changing) };
-	if (o->need == NEED_QUORUM)
+	if (o->need != NEED_ALL)
 		return (struct objection){ DOUBT_NONE };
 	if (!fault.doubt && o->blamed & members)
 		fault = (struct objection){ DOUBT_UNFIT, nodes_first(o->blamed & members) };

@@ -21,13 +21,18 @@ enum adoption {
 enum adoption verdict_adoption(const struct device_stamp *stamp, const struct journal_facts *named,
 			       const struct journal_facts *stored);
 
+/* Get the stamp for a device that verdict_adoption() has accepted. */
+struct device_stamp verdict_trial(const struct device_stamp *stamp,
+				  const struct journal_facts *named);
+
 /* Is it known that overwriting @f destroys nothing but the journal of this node? */
 bool verdict_may_overwrite(const struct journal_facts *f, uint32_t id, uint32_t node);
 
 enum requirement {
-	NEED_QUORUM,	/* the other voters that work are a quorum */
-	NEED_ALL,	/* all of them work, too */
-	NEED_WINNER,	/* only the winner's log is left, and a quorum has it */
+	NEED_QUORUM,		/* the other voters that work are a quorum */
+	NEED_ANY_QUORUM,	/* or the group has other voters by now, and all of those work */
+	NEED_ALL,		/* the other voters are a quorum, and all of them work */
+	NEED_WINNER,		/* only the winner's log is left, and a quorum has it */
 };
 
 /**
@@ -38,6 +43,7 @@ enum requirement {
  * @voters: the other voters in this host's configuration, which may be outdated
  * @quorum: the larger quorum of that configuration
  * @answered: these have answered; the remaining sets hold only what was told
+ * @other_key: they lack the key of this host, which has no identity
  * @unfit: they do not vote, or their journals may be lost
  * @leaderless: they have no leader that a quorum answers
  * @changing: they know of a pending change of the voters
@@ -52,6 +58,7 @@ struct others {
 	uint64_t voters;
 	uint32_t quorum;
 	uint64_t answered;
+	uint64_t other_key;
 	uint64_t unfit;
 	uint64_t leaderless;
 	uint64_t changing;

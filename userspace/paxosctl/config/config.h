@@ -126,6 +126,7 @@ struct journal_facts {
 	uint32_t node;		/* 0 = no valid superblock names one */
 	uint32_t boot;		/* 0 = there is no batch */
 	uint8_t incarnation[16];
+	uint64_t batches;	/* ever written */
 	bool old;
 	bool diverged;
 	bool broken;		/* later batches are damaged or cannot be read */

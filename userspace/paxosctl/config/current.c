@@ -236,6 +236,7 @@ static int update_locked(struct ctl *ctl, const char *name, struct stored *befor
 	if (!is_same_node(&before->spec.group, &s->spec.group))
 		return fail_other_node(&before->spec.group, &s->spec.group);
 	inherit_state(s, before);
+	stamp_renew(ctl, before);
 	if (!take_key(s))
 		return stored_write(s) ? : has_foreign_key(s) ? take_over_key(ctl, s) :
 								stored_settle_key(ctl, s);

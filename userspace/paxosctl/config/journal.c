@@ -458,6 +458,7 @@ static void read_last_batch(struct journal *j, struct journal_facts *f)
 	f->broken = paxos_ring_check(&j->ring, &j->reader, last.bytes) < 0;
 	f->boot = be32toh(last.node.boot);
 	memcpy(f->incarnation, last.node.incarnation, sizeof(f->incarnation));
+	f->batches = j->ring.head.number;
 	f->old = last.node.flags & PAXOS_JOURNAL_OLD;
 	f->diverged = last.node.flags & PAXOS_JOURNAL_DIVERGED;
 }

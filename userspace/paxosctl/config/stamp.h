@@ -5,11 +5,17 @@
 
 #include "stored.h"
 
-/* The node after its last start. Each start raises @boot in the journal. */
+/*
+ * The node after its last start. Each start raises @boot in the journal.
+ *
+ * An adopted device may be a copy, so it is on trial until the node votes with it. The stamp then
+ * describes the device at its adoption, and no start changes it.
+ */
 struct device_stamp {
 	bool known;
 	uint8_t incarnation[16];
 	uint32_t boot;
+	uint64_t trial;		/* the batches of the device on trial, 0 = there is no trial */
 };
 
 /* Get the stamp for the journal that @s names. */
