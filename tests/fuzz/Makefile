@@ -15,7 +15,8 @@ COVERAGE :=
 fuzzers := decode cluster journal proposer netlink args config backup socket kv etcd protobuf
 
 libs := libsodium libb2
-CPPFLAGS := -I$(CORE) -I$(LIB) -I$(CTL) -I$(top)/uapi -I. -D_GNU_SOURCE -DPAXOS_VERSION='"fuzzed"'
+CPPFLAGS := -I$(CORE) -I$(LIB) -I$(CTL) -I$(top)/uapi -I. -D_GNU_SOURCE -DPAXOS_TEST \
+	-DPAXOS_VERSION='"fuzzed"'
 CFLAGS := -std=gnu11 -g -O2 -Wall -Wextra -Werror -Wno-missing-field-initializers \
 	-fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer \
 	$(if $(COVERAGE),-fprofile-instr-generate -fcoverage-mapping) \

@@ -1017,6 +1017,50 @@ static void accept_of_several_values_gets_one_answer(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, msg->entry[i].instance, 1 + i);
 }
 
+/* P5 */
+static void accept_with_a_gap_gets_no_vote_in_the_gap(struct kunit *test)
+{
+	struct bed *bed = new_bed(test);
+	struct paxos_value *v = value(bed, 1), *w = value(bed, 2);
+
+	cluster_entry(&bed->entry[0], 1, v, bed->bytes[0]);
+	cluster_entry(&bed->entry[1], 3, w, bed->bytes[1]);
+	KUNIT_EXPECT_EQ(test, accept_n(bed, ballot(4, 2), 2), PAXOS_REASON_OK);
+	KUNIT_EXPECT_NULL(test, slot_of(bed, 2));
+	expect_vote(test, bed, ballot(4, 2), 1, v);
+	expect_vote(test, bed, ballot(4, 2), 3, w);
+}
+
+/* P5 */
+static void accept_across_the_end_of_the_window_is_cut(struct kunit *test)
+{
+	struct bed *bed = new_bed(test);
+	struct paxos_value *v = value(bed, 1);
+	const u64 end = CLUSTER_WINDOW + 1;
+
+	learn_chosen(test, bed, 1, v);
+	/* The first slot of a page never takes the shortcut. */
+	KUNIT_ASSERT_NE(test, end % PAXOS_SLOTS_PER_PAGE, 0);
+	cluster_entry(&bed->entry[0], end, v, bed->bytes[0]);
+	cluster_entry(&bed->entry[1], end + 1, v, bed->bytes[1]);
+	KUNIT_EXPECT_EQ(test, accept_n(bed, ballot(4, 2), 2), PAXOS_REASON_WINDOW);
+	expect_vote(test, bed, ballot(4, 2), end, v);
+	KUNIT_EXPECT_NULL(test, slot_of(bed, end + 1));
+}
+
+/* P8 */
+static void instance_of_an_earlier_membership_gets_no_vote(struct kunit *test)
+{
+	struct bed *bed = new_bed(test);
+	struct paxos_core *core = &bed->node->core;
+
+	/* This membership was decided at instance 1, so it begins a window later. */
+	core->membership.version = 1;
+	KUNIT_EXPECT_EQ(test, accept(bed, ballot(4, 2), 2, value(bed, 1)), PAXOS_REASON_NON_VOTING);
+	KUNIT_ASSERT_NOT_NULL(test, slot_of(bed, 2));
+	KUNIT_EXPECT_NULL(test, slot_of(bed, 2)->vval);
+}
+
 /* Deliver an ACCEPT with @n values. Its flag "more" says that another ACCEPT follows. */
 static void accept_more(struct kunit *test, struct bed *bed, u64 b, u64 first, u16 n)
 {
@@ -1199,6 +1243,9 @@ static struct kunit_case acceptor_cases[] = {
 	KUNIT_CASE(ballot_of_another_node_is_dropped),
 	KUNIT_CASE(accept_at_a_fast_ballot_is_dropped),
 	KUNIT_CASE(accept_of_several_values_gets_one_answer),
+	KUNIT_CASE(accept_with_a_gap_gets_no_vote_in_the_gap),
+	KUNIT_CASE(accept_across_the_end_of_the_window_is_cut),
+	KUNIT_CASE(instance_of_an_earlier_membership_gets_no_vote),
 	KUNIT_CASE(several_accepts_get_one_answer),
 	KUNIT_CASE(answer_is_sent_in_time_without_another_accept),
 	KUNIT_CASE(full_answer_is_sent_while_more_accepts_follow),

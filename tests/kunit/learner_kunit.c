@@ -3,6 +3,7 @@
 
 #include "cluster.h"
 #include "core/replica/catchup_serve.h"
+#include "core/replica/learner.h"
 
 #define OWNER	CLUSTER_OWNER
 
@@ -418,6 +419,31 @@ static void learnt_value_does_not_change_the_vote(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, is_chosen(node, 1, w));
 	KUNIT_EXPECT_EQ(test, slot_of(node, 1)->vbal, ballot);
 	KUNIT_EXPECT_TRUE(test, paxos_vid_equal(&slot_of(node, 1)->vval->id, &v->id));
+}
+
+/* Instance 1 stays open, so that the decided prefix does not cover the announcement. P17 */
+static void decided_does_not_replace_a_chosen_value(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_value *v = cluster_value(node, 1, 50), *w = cluster_value(node, 2, 50);
+	u64 ballot = paxos_ballot_make(4, 2, true);
+
+	receive_accept(test, node, ballot, 2, v);
+	receive_values(test, node, 3, 2, 1, w, 2, 0);
+	receive_decided(node, 2, ballot, 2, 2);
+	KUNIT_EXPECT_TRUE(test, is_chosen(node, 2, w));
+}
+
+/* P17 */
+static void other_value_does_not_replace_a_chosen_one(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_value *v = cluster_value(node, 1, 50), *w = cluster_value(node, 2, 50);
+
+	receive_values(test, node, 2, 2, 1, v, 2, 0);
+	KUNIT_EXPECT_EQ(test, paxos_learner_chosen(&node->core, slot_of(node, 2), w, node->ob),
+			PAXOS_REASON_DISAGREEMENT);
+	KUNIT_EXPECT_TRUE(test, is_chosen(node, 2, v));
 }
 
 /* P9 */
@@ -853,6 +879,8 @@ static struct kunit_case learner_cases[] = {
 	KUNIT_CASE(decided_is_applied_only_within_the_window),
 	KUNIT_CASE(second_chosen_value_is_refused_with_an_alarm),
 	KUNIT_CASE(learnt_value_does_not_change_the_vote),
+	KUNIT_CASE(decided_does_not_replace_a_chosen_value),
+	KUNIT_CASE(other_value_does_not_replace_a_chosen_one),
 	KUNIT_CASE(damaged_value_is_not_learnt),
 	KUNIT_CASE(decided_instances_are_reported_in_order),
 	KUNIT_CASE(learn_is_answered_with_chosen_values),

@@ -121,6 +121,15 @@ static void new_log_has_no_slots(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bed->pool.used, 0);
 }
 
+static void slot_after_the_last_is_not_found(struct kunit *test)
+{
+	struct bed *bed = test->priv;
+	struct paxos_slot *first = slot_of(test, 1), *second = slot_of(test, 2);
+
+	KUNIT_EXPECT_PTR_EQ(test, paxos_log_after(&bed->w, first, 1), second);
+	KUNIT_EXPECT_NULL(test, paxos_log_after(&bed->w, second, 2));
+}
+
 /* Instance 0 does not exist, so it counts as trimmed. */
 static void instance_outside_the_window_is_refused(struct kunit *test)
 {
@@ -657,6 +666,7 @@ static void incomplete_value_is_not_found(struct kunit *test)
 
 static struct kunit_case log_cases[] = {
 	KUNIT_CASE(new_log_has_no_slots),
+	KUNIT_CASE(slot_after_the_last_is_not_found),
 	KUNIT_CASE(instance_outside_the_window_is_refused),
 	KUNIT_CASE(no_two_instances_share_a_slot),
 	KUNIT_CASE(directory_is_reused_after_trims),

@@ -18,7 +18,7 @@ objects := $(patsubst $(CORE)/%.c,$(O)/core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*
 hdr := Makefile $(wildcard *.h $(top)/uapi/linux/*.h \
 	$(foreach dir,$(CORE) $(LIB),$(dir)/*.h $(dir)/*/*.h))
 flags := -std=gnu11 -g $(OPTIMIZE) $(WARNINGS) \
-	$(addprefix -I,$(abspath $(CORE) $(top)/uapi $(LIB) .))
+	$(addprefix -I,$(abspath $(CORE) $(top)/uapi $(LIB) .)) -DPAXOS_TEST
 libs := -lsodium -lb2
 
 # Compile inside the directory of the core, so that ccache sees the same paths for each copy of the

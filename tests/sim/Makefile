@@ -15,7 +15,7 @@ objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)
 	$(patsubst %,lib/%.o,logic/election logic/placement logic/proposer logic/rule) \
 	lib/netlink/name.o port/port.o port/cipher.o $(own:%.c=sim/%.o) $(judge)
 
-CPPFLAGS := -I$(CORE) -I$(top)/uapi -I$(LIB) -I.
+CPPFLAGS := -I$(CORE) -I$(top)/uapi -I$(LIB) -I. -DPAXOS_TEST
 CFLAGS := -std=gnu11 -g -Wall -Wextra -Werror
 LDLIBS := -lsodium -lb2 -lm
 QUICK := -O2

@@ -17,7 +17,7 @@ own := runner.c port.c
 objects := $(patsubst $(top)/%.c,$(O)/%.o,$(core) $(suites) $(top)/userspace/port/cipher.c) \
 	$(patsubst %.c,$(O)/tests/unit/%.o,$(own))
 
-CPPFLAGS := -I. -I$(top)/kmod -I$(top)/kmod/core -I$(top)/uapi -D_GNU_SOURCE \
+CPPFLAGS := -I. -I$(top)/kmod -I$(top)/kmod/core -I$(top)/uapi -D_GNU_SOURCE -DPAXOS_TEST \
 	$(shell pkg-config --cflags $(libs))
 CFLAGS := -std=gnu11 -g -O1 -Wall -Wextra -Wconversion -Werror \
 	-fsanitize=address,undefined -fno-sanitize-recover=all \

@@ -14,6 +14,8 @@ static inline void paxos_learner_vote_chosen(struct paxos_core *core, struct pax
 {
 	const struct paxos_proposal *p = core->proposals;
 
+	/* P17 */
+	PAXOS_TEST_ASSERT(slot->vval && !slot->chosen);
 	/* A leader's own proposal rarely waits for an instance. */
 	if (slot->reassembly.value ||
 	    (p && (p->next || p->single || p->instance == slot->instance))) {

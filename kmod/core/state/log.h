@@ -202,8 +202,11 @@ static inline struct paxos_slot *paxos_log_find(const struct paxos_log *log, u64
 static inline struct paxos_slot *paxos_log_after(const struct paxos_log *log,
 						 const struct paxos_slot *slot, u64 instance)
 {
-	if (slot && instance % PAXOS_SLOTS_PER_PAGE && slot[1].instance == instance + 1)
+	if (slot && instance % PAXOS_SLOTS_PER_PAGE && slot[1].instance == instance + 1) {
+		/* P5 */
+		PAXOS_TEST_ASSERT(slot + 1 == paxos_log_find(log, instance + 1));
 		return (struct paxos_slot *)slot + 1;
+	}
 	return paxos_log_find(log, instance + 1);
 }
 
@@ -277,6 +280,7 @@ static inline bool paxos_log_has_room(const struct paxos_log *log, const struct 
 static inline void paxos_log_fill(struct paxos_log *log, struct paxos_slot *slot,
 				  struct paxos_value *value)
 {
+	PAXOS_TEST_ASSERT(paxos_log_is_bare(slot));
 	if (slot->instance > log->prefix)
 		log->open_bytes += value->length;
 	slot->chosen = value;
@@ -286,6 +290,9 @@ static inline void paxos_log_fill(struct paxos_log *log, struct paxos_slot *slot
 static inline void paxos_log_first_vote(struct paxos_log *log, struct paxos_slot *slot, u64 ballot,
 					struct paxos_value *value)
 {
+	/* P3, P4 */
+	PAXOS_TEST_ASSERT(ballot > slot->vbal);
+	PAXOS_TEST_ASSERT(paxos_log_is_bare(slot) && slot->instance > log->prefix);
 	log->open_bytes += value->length;
 	slot->vbal = ballot;
 	slot->vval = value;
@@ -307,8 +314,12 @@ static inline struct paxos_slot *paxos_log_slot_after(struct paxos_log *log,
 	if (slot->instance % PAXOS_SLOTS_PER_PAGE == 0 || slot->instance != log->top ||
 	    instance > paxos_log_window_end(log))
 		return paxos_log_slot(log, instance, reason);
+	/* P5 */
+	PAXOS_TEST_ASSERT(instance > log->trim && instance <= paxos_log_window_end(log));
+	PAXOS_TEST_ASSERT(!slot[1].instance);
 	log->top = instance;
 	slot[1].instance = instance;
+	PAXOS_TEST_ASSERT(slot + 1 == paxos_log_find(log, instance));
 	return slot + 1;
 }
 

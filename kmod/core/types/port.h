@@ -281,6 +281,16 @@ void paxos_blake2s(u8 out[32], const void *data, size_t len);
 #endif
 #endif
 
+/*
+ * A shortcut exists to save instructions, so it checks its rules only in test builds: in the unit
+ * tests, the simulator, the model checkers, the fuzzers, and in a kernel with KASAN.
+ */
+#if defined(PAXOS_TEST) || defined(CONFIG_KASAN)
+#define PAXOS_TEST_ASSERT(cond)	((void)PAXOS_VIOLATED(!(cond)))
+#else
+#define PAXOS_TEST_ASSERT(cond)	((void)(false && (cond)))
+#endif
+
 /* Use this for a pointer if the memory may have been written as another type. */
 #define __may_alias		__attribute__((__may_alias__))
 
