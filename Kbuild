@@ -60,6 +60,7 @@ paxos-core := \
 	kmod/core/request/tally.o \
 	kmod/core/request/transmit.o \
 	kmod/core/state/divergence.o \
+	kmod/core/state/index.o \
 	kmod/core/state/log.o \
 	kmod/core/state/membership.o \
 	kmod/core/state/outbox.o \

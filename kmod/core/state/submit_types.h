@@ -13,15 +13,16 @@
 /* Maximum number of questions that a node has in flight. */
 #define PAXOS_QUESTIONS_MAX	32
 
-#define PAXOS_SUBMISSION_BUCKETS	64
+#define PAXOS_INDEX_BUCKETS	256
 
 /* If another member submits a value through this node, the submission has this owner. */
 #define PAXOS_OWNER_RELAYED	U64_MAX
 
 /**
  * struct paxos_submission - a value that waits to be decided
- * @next: next submission in the hash bucket. After the value is decided, this field links the list
- *	&paxos_outbox.done instead.
+ * @next: next submission in &paxos_outbox.done
+ * @lower: subtree of &struct paxos_index with lower ids
+ * @higher: subtree with higher ids
  * @older: the submission before it
  * @younger: the submission after it
  * @owner: program that is told the result, 0 = the program is gone; or PAXOS_OWNER_RELAYED
@@ -43,6 +44,8 @@
  */
 struct paxos_submission {
 	struct paxos_submission *next;
+	struct paxos_submission *lower;
+	struct paxos_submission *higher;
 	struct paxos_submission *older;
 	struct paxos_submission *younger;
 	u64 owner;
@@ -59,8 +62,16 @@ struct paxos_submission {
 };
 
 /**
+ * struct paxos_index - the submissions by the ids of their values, see index.c
+ * @root: the tree of each bucket
+ */
+struct paxos_index {
+	struct paxos_submission *root[PAXOS_INDEX_BUCKETS];
+};
+
+/**
  * struct paxos_submissions - the queue of submissions, and how they are sent to the leader
- * @bucket: hash table by client and sequence
+ * @index: all submissions of the queue
  * @oldest: first of the queue
  * @youngest: last of the queue
  * @next_to_send: first submission that was not sent, NULL = all were sent
@@ -100,7 +111,7 @@ struct paxos_submission {
  * @retry: when @first_unacked is overdue
  */
 struct paxos_submissions {
-	struct paxos_submission *bucket[PAXOS_SUBMISSION_BUCKETS];
+	struct paxos_index index;
 	struct paxos_submission *oldest;
 	struct paxos_submission *youngest;
 	struct paxos_submission *next_to_send;
