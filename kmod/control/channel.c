@@ -31,7 +31,7 @@
 #include "group/slab.h"
 #include "lend.h"
 #include "output/complete.h"
-#include "run.h"
+#include "owner.h"
 #include "submit.h"
 #include "turn.h"
 
@@ -596,10 +596,6 @@ static __poll_t channel_poll(struct file *file, poll_table *table)
  */
 static void leave_group(struct paxos_channel *ch)
 {
-	struct paxos_event event = {
-		.type = PAXOS_EVENT_DROP_OWNER,
-		.drop = { .owner = PAXOS_CHANNEL_OWNER | ch->number },
-	};
 	struct paxos_group *group;
 
 	spin_lock_bh(&ch->lock);
@@ -611,7 +607,7 @@ static void leave_group(struct paxos_channel *ch)
 	spin_unlock_bh(&ch->lock);
 	if (!group)
 		return;
-	paxos_group_step(group, &event);
+	paxos_owner_drop_all(group, PAXOS_CHANNEL_OWNER | ch->number);
 	paxos_complete_unwatch(group, ch);
 	xa_erase(&group->channels, ch->number);
 	paxos_group_put(group);

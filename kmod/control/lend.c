@@ -7,7 +7,7 @@
 #include "group/group.h"
 #include "lend.h"
 #include "output/complete.h"
-#include "run.h"
+#include "owner.h"
 
 /*
  * Returns how many of @n further values a masked channel may submit. It has some room of its own,
@@ -108,15 +108,11 @@ void paxos_lend_revoke(struct paxos_group *group, u32 rights,
 
 	rcu_read_lock();
 	xa_for_each(&group->channels, number, ch) {
-		struct paxos_event event = {
-			.type = PAXOS_EVENT_DROP_OWNER,
-			.drop = { .owner = PAXOS_CHANNEL_OWNER | number },
-		};
 		bool ended = channel_revoke(ch, rights, kept);
 
 		rcu_read_unlock();
 		if (ended)
-			paxos_group_step(group, &event);
+			paxos_owner_drop_all(group, PAXOS_CHANNEL_OWNER | number);
 		cond_resched();
 		rcu_read_lock();
 	}

@@ -290,6 +290,19 @@ int paxos_owner_submits(struct paxos_group *group, u64 port, struct netlink_ext_
 	return err;
 }
 
+/* Drop all that a socket or a channel owns in @group. Context: process. */
+void paxos_owner_drop_all(struct paxos_group *group, u64 owner)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_DROP_OWNER, .drop.owner = owner };
+
+	do {
+		if (paxos_group_step(group, &event))
+			return;
+		free_proposals(event.dropped);
+		cond_resched();
+	} while (event.more);
+}
+
 /**
  * paxos_owner_gone - drop everything that a closed netlink socket owned. P10, P11
  * @home: the namespace's state
@@ -310,15 +323,11 @@ void paxos_owner_gone(struct paxos_net *home, u64 port)
 		return;
 	mutex_lock(&home->owner_mutex);
 	hash_for_each_possible_safe(home->owners, owner, next, by_port, port) {
-		struct paxos_event event = {
-			.type = PAXOS_EVENT_DROP_OWNER,
-			.drop = { .owner = port },
-		};
-
 		if (owner->port != port)
 			continue;
-		if (!paxos_group_step(owner->group, &event))
-			free_proposals(event.dropped);
+		/* A new socket with this port must not submit before the last part is dropped. */
+		WRITE_ONCE(owner->submits, false);
+		paxos_owner_drop_all(owner->group, port);
 		owner_del(owner);
 	}
 	mutex_unlock(&home->owner_mutex);

@@ -15,6 +15,7 @@ int paxos_owner_drop(struct paxos_group *group, struct paxos_event *event);
 int paxos_owner_barrier(struct paxos_group *group, u64 port, u64 cookie,
 			struct paxos_event *event);
 int paxos_owner_submits(struct paxos_group *group, u64 port, struct netlink_ext_ack *extack);
+void paxos_owner_drop_all(struct paxos_group *group, u64 owner);
 void paxos_owner_gone(struct paxos_net *home, u64 owner);
 void paxos_owner_forget(struct paxos_group *group);
 

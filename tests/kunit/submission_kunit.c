@@ -1011,6 +1011,49 @@ static void relay_takes_a_relayed_value_from_its_own_client(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->node[4]->n_done, 4);
 }
 
+/* Submit empty values with the sequences 1 to @n at node 1. */
+static void submit_many(struct cluster *c, u32 n)
+{
+	struct paxos_value *value;
+	u32 i;
+
+	cluster_core(c, 1)->log.window = n;
+	for (i = 1; i <= n; i++) {
+		cluster_refill(c->node[0]);
+		value = paxos_value_alloc(&c->node[0]->pool, 0, PAXOS_KIND_VALUE, &(bool){ false });
+		KUNIT_ASSERT_NOT_NULL(c->test, value);
+		value->id = (struct paxos_vid){ .client = 1, .sequence = i };
+		KUNIT_ASSERT_EQ(c->test, cluster_submit(c, 1, OWNER, &value, 1), 0);
+		paxos_value_put(value);
+	}
+}
+
+static bool drop_a_part(struct cluster_node *node)
+{
+	struct paxos_submission *s;
+	bool more;
+
+	paxos_outbox_init(node->ob);
+	more = paxos_submission_drop(&node->core, OWNER, node->ob);
+	for (s = node->ob->done; s; s = s->next)
+		paxos_value_put(s->value);
+	node->ob->done = NULL;
+	return more;
+}
+
+static void many_values_are_dropped_in_parts_youngest_first(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	const struct paxos_submissions *all = &cluster_core(c, 1)->submissions;
+
+	submit_many(c, PAXOS_DROP_MAX + 3);
+	KUNIT_EXPECT_TRUE(test, drop_a_part(c->node[0]));
+	KUNIT_ASSERT_EQ(test, all->count, 3);
+	KUNIT_EXPECT_EQ(test, all->youngest->value->id.sequence, 3);
+	KUNIT_EXPECT_FALSE(test, drop_a_part(c->node[0]));
+	KUNIT_EXPECT_EQ(test, all->count, 0);
+}
+
 static struct kunit_case submission_cases[] = {
 	KUNIT_CASE(follower_sends_its_values_in_one_datagram),
 	KUNIT_CASE(only_the_submitter_is_told_at_once),
@@ -1026,6 +1069,7 @@ static struct kunit_case submission_cases[] = {
 	KUNIT_CASE(invalid_submission_is_refused),
 	KUNIT_CASE(fragment_of_another_value_is_refused),
 	KUNIT_CASE(values_of_an_ended_owner_are_dropped),
+	KUNIT_CASE(many_values_are_dropped_in_parts_youngest_first),
 	KUNIT_CASE(leader_skips_numbers_of_withdrawn_values),
 	KUNIT_CASE(restarted_node_can_submit_again),
 	KUNIT_CASE(values_behind_an_incomplete_value_wait),

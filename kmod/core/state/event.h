@@ -94,8 +94,8 @@ enum paxos_event_type {
  * @restore: RESTORE: @value is chosen at the instance with this @number; the caller keeps its
  *	reference
  * @reason: result of MESSAGE: why the message was dropped
- * @more: result of DURABLE: the outbox had no room for all answers, so the caller must repeat the
- *	event
+ * @more: result of DURABLE and DROP_OWNER: the step has done only a part of the work, so the caller
+ *	must repeat the event
  * @error: result of every event except MESSAGE and DURABLE: 0 or a negative errno
  * @why: if @error is set: a constant text for the operator
  * @node: if @error is set: the affected member, 0 = none

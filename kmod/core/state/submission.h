@@ -5,6 +5,9 @@
 
 #include "event.h"
 
+/* One step drops at most this many submissions of a program that has ended. P34 */
+#define PAXOS_DROP_MAX	4096
+
 /*
  * Get the bytes that further submissions may take; one request may go beyond them. A follower
  * stores each value a second time when it votes. If its submissions filled the log, it could not
@@ -24,7 +27,7 @@ static inline u64 paxos_submission_room(const struct paxos_core *core)
 }
 
 void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev);
-void paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outbox *ob);
+bool paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outbox *ob);
 void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_submission_drop_relayed(struct paxos_core *core);
 void paxos_submission_give_up_damaged(struct paxos_core *core, struct paxos_submission *s,
