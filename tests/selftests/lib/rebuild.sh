@@ -209,8 +209,11 @@ slow_backup() {
 	paxosctl cluster create "$group" "$(address 1)" file hosts
 	serve 1
 	ctl 1 backup restore slow/backup hosts hosts
-	# Without the socket a server exits, and no unit starts it again here.
-	wait_for 20 on 1 sh -c 'test -S "$PAXOS_RUN_DIR/$0/write"' "$group"
+	# A server exits if the service does not answer, and no unit starts it again here. The file of
+	# the socket proves nothing, because the previous service has left one.
+	ctl 1 service allow "$group" user 4000
+	wait_for 20 on 1 setpriv --reuid 4000 --regid 4000 --clear-groups \
+		paxosctl log barrier "$group"
 	start_servers 1
 	await_servers 1
 	post 1 /v3/kv/range '{"key": "YQ=="}' | grep cHJlY2lvdXM=
