@@ -1749,14 +1749,13 @@ static void scrub_that_races_with_writes_repairs_nothing(struct kunit *test)
 static void damage_in_a_running_copy_causes_another_after_it(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
-	struct paxos_damage damage = { .batch = b->j.ring.tail.number };
+	struct paxos_damage damage = { .batch = 0 };
 	u64 s, first;
 
 	for (s = 1; s <= 28; s++)
 		put(b, s, s == 28 ? 1 : 0, (u8)s, PAXOS_VALUE_MAX);
-	write_all(b);
-	KUNIT_EXPECT_TRUE(test, paxos_journal_repair(&b->j, &damage));
-	write_once(b, 0);
+	while (!b->j.copy.from.number)
+		write_once(b, 0);
 	first = b->j.copy.from.number;
 	b->block[b->last] = NULL;
 	damage.batch = first;
@@ -1766,6 +1765,30 @@ static void damage_in_a_running_copy_causes_another_after_it(struct kunit *test)
 	write_all(b);
 	expect_whole(b);
 	expect_full_log(b);
+}
+
+static void damaged_copy_frees_nothing_if_the_ring_has_room(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_damage damage = { .batch = b->j.ring.tail.number };
+	u64 s;
+
+	for (s = 1; s <= 28; s++)
+		put(b, s, 0, (u8)s, PAXOS_VALUE_MAX);
+	write_all(b);
+	KUNIT_EXPECT_TRUE(test, paxos_journal_repair(&b->j, &damage));
+	write_once(b, 0);
+	b->block[b->last] = NULL;
+	write_once(b, 0);
+	restart(b);
+	/* Stop as soon as the superblocks have freed the older batches. */
+	for (s = 0; b->j.ring.tail.number == damage.batch || b->j.supers; s++) {
+		KUNIT_ASSERT_LT(test, s, 100);
+		write_once(b, 0);
+	}
+	expect_whole(b);
+	for (s = 1; s <= 28; s++)
+		expect_value(b, s, true, (u8)s);
 }
 
 static struct kunit_case journal_cases[] = {
@@ -1853,6 +1876,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(scrub_finds_a_lost_write_of_a_superblock),
 	KUNIT_CASE(scrub_that_races_with_writes_repairs_nothing),
 	KUNIT_CASE(damage_in_a_running_copy_causes_another_after_it),
+	KUNIT_CASE(damaged_copy_frees_nothing_if_the_ring_has_room),
 	{}
 };
 

@@ -137,6 +137,16 @@ static void move_tail(struct paxos_journal *j, struct paxos_ring_mark to)
 }
 
 /*
+ * P32b: a copy with a damaged batch must not replace the older batches. Give it up, so that the
+ * next batch begins a new one. That needs the reserve, which a crowded ring lacks.
+ */
+static void drop_damaged_copy(struct paxos_journal *j)
+{
+	if (j->damaged >= j->copy.from.number && !is_crowded(j))
+		j->copy = (struct paxos_journal_copy){ .next = 0 };
+}
+
+/*
  * P33a: free the batches that a start does not need. A start takes only slots above the trim point
  * from them, because the last batch has all other state. That must be the trim point on the disk:
  * a crash may lose the one in memory. If the last batch rots, a start cannot fall back to an
@@ -148,6 +158,8 @@ void paxos_journal_free(struct paxos_journal *j)
 {
 	u8 n = 0;
 
+	if (j->copy.from.number)
+		drop_damaged_copy(j);
 	if (j->copy.from.number) {
 		if (j->copy.next)
 			return;
