@@ -47,6 +47,7 @@ struct paxos_scrub {
  * struct paxos_journal_health - what the start and the scrubs have found in the journal
  * @done: bytes that the running scrub has checked
  * @total: bytes that it has to check, 0 = none runs
+ * @read_at: time when the read that is in flight began, 0 = none
  * @served: &paxos_scrub.request when the last scrub that has ended began
  * @found: repairs that this scrub has caused
  * @error: positive errno with which it has ended, or 0
@@ -57,6 +58,7 @@ struct paxos_scrub {
 struct paxos_journal_health {
 	u64 done;
 	u64 total;
+	u64 read_at;
 	u64 served;
 	u32 found;
 	u32 error;

@@ -6,7 +6,8 @@
  * A read of a bad block may hang. So the reads are asynchronous, and no thread and no lock waits
  * for them. They use a file of their own, which has neither the journal's lock nor its claim on a
  * block device. A group that ends leaves its scrubber behind until the read has ended. Until then
- * the scrubber keeps the module, because the disk's answer calls into it.
+ * the scrubber keeps the module: a read cannot be cancelled, and no function of the kernel would
+ * close the file and free the pages after it.
  */
 
 #include <linux/completion.h>
@@ -56,7 +57,6 @@
  * @busy_at: time when that number was last seen to change
  * @is_host: the host's root has opened the journal
  * @reading: a read is in flight, or @work has not seen its result yet
- * @read_at: time when that read began
  * @result: its result: bytes or a negative errno
  * @iocb: its request
  * @file: the journal, opened for reading
@@ -80,7 +80,6 @@ struct paxos_scrubber {
 	u64 busy_at;
 	bool is_host;
 	bool reading;
-	u64 read_at;
 	long result;
 	struct kiocb iocb;
 	struct file *file;
@@ -168,7 +167,7 @@ static u64 read_end(struct paxos_scrubber *s, u64 now)
 {
 	const long bytes = s->pass.n * PAXOS_JOURNAL_BLOCK;
 	struct paxos_group *group = s->group;
-	u64 pause = QUIET_FACTOR * (now - s->read_at);
+	u64 pause;
 	int found;
 
 	invalidate_kernel_vmap_range(s->buf, bytes);
@@ -176,6 +175,8 @@ static u64 read_end(struct paxos_scrubber *s, u64 now)
 	found = paxos_scrub_check(&s->pass, s->buf,
 				  s->result < 0 ? s->result : s->result < bytes ? -ESTALE : 0);
 	spin_lock_bh(&group->lock);
+	pause = QUIET_FACTOR * (now - group->journal_health.read_at);
+	group->journal_health.read_at = 0;
 	if (found < 0)
 		pass_end(s, found, now);
 	if (found > 0) {
@@ -232,6 +233,7 @@ static bool plan_read(struct paxos_scrubber *s, u64 now)
 	case PAXOS_SCRUB_READ:
 		health->total = s->pass.ring.blocks * PAXOS_JOURNAL_BLOCK;
 		health->done = health->total - paxos_scrub_left(&s->pass) * PAXOS_JOURNAL_BLOCK;
+		health->read_at = now;
 		/* paxos_scrubber_wake() may have queued the work before the pass began. */
 		cancel_delayed_work(&s->work);
 		return true;
@@ -273,7 +275,6 @@ static void scrubber_work(struct work_struct *work)
 		spin_unlock_bh(&group->lock);
 	}
 	s->reading = reads;
-	s->read_at = now;
 	mutex_unlock(&s->mutex);
 	if (!group)
 		scrubber_end(s);
@@ -368,12 +369,15 @@ void paxos_scrubber_stop(struct paxos_group *group)
 	spin_lock_bh(&group->lock);
 	group->scrubber = NULL;
 	group->journal_health.total = 0;
+	group->journal_health.read_at = 0;
 	spin_unlock_bh(&group->lock);
 	s->group = NULL;
 	if (!s->reading)
 		run_after(s, 0);
 	mutex_unlock(&s->mutex);
-	wait_for_completion_timeout(&s->ended, msecs_to_jiffies(STOP_WAIT));
+	if (!wait_for_completion_timeout(&s->ended, msecs_to_jiffies(STOP_WAIT)))
+		pr_warn("group %s: the module stays in use until the disk answers a read of the journal\n",
+			group->name);
 	scrubber_put(s);
 }
 

@@ -256,6 +256,9 @@ static int put_journal_health(struct sk_buff *skb, const struct paxos_journal_he
 	if (h->total && (paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_SCRUB_DONE, h->done) ||
 			 paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_SCRUB_TOTAL, h->total)))
 		return -EMSGSIZE;
+	if (h->read_at &&
+	    paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_SCRUB_WAITED, paxos_timer_now() - h->read_at))
+		return -EMSGSIZE;
 	if (paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_SCRUB_SERVED, h->served) ||
 	    nla_put_u32(skb, PAXOS_A_GROUP_SCRUB_FOUND, h->found) ||
 	    nla_put_u32(skb, PAXOS_A_GROUP_SCRUB_ERROR, h->error) ||

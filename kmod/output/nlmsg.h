@@ -10,7 +10,7 @@ struct paxos_group;
 struct sk_buff;
 
 /* Space in bytes for the attributes of a group, of a member, and of most events. */
-#define PAXOS_NLMSG_GROUP_SIZE	(1152 + 2 * PAXOS_PATH_MAX)
+#define PAXOS_NLMSG_GROUP_SIZE	(1168 + 2 * PAXOS_PATH_MAX)
 #define PAXOS_NLMSG_MEMBER_SIZE	512
 #define PAXOS_NLMSG_EVENT_SIZE	256
 

@@ -852,6 +852,10 @@ attribute-sets:
         name: journal-repairs
         type: u32
         doc: How often the node has repaired its journal since the group was added.
+      -
+        name: scrub-waited
+        type: u64
+        doc: Time in ms for which the scrub has waited for its present read, absent if it has none.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1633,6 +1637,7 @@ operations:
             - scrub-completed
             - journal-unreadable
             - journal-repairs
+            - scrub-waited
       dump:
         reply: *group-reply
     -

@@ -43,6 +43,7 @@ static void journal_decode(const struct nlattr **tb, struct journal_health *j)
 {
 	j->done = nl_u64(tb[PAXOS_A_GROUP_SCRUB_DONE]);
 	j->total = nl_u64(tb[PAXOS_A_GROUP_SCRUB_TOTAL]);
+	j->waited = nl_u64(tb[PAXOS_A_GROUP_SCRUB_WAITED]);
 	j->served = nl_u64(tb[PAXOS_A_GROUP_SCRUB_SERVED]);
 	j->found = nl_u32(tb[PAXOS_A_GROUP_SCRUB_FOUND]);
 	j->error = nl_u32(tb[PAXOS_A_GROUP_SCRUB_ERROR]);

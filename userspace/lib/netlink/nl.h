@@ -92,6 +92,7 @@ struct nl_sandbox {
  * struct journal_health - the scrubs of a group's journal, see the attributes in paxos.yaml
  * @done: scrub-done
  * @total: scrub-total, 0 = no scrub runs
+ * @waited: scrub-waited, 0 = no read is in flight
  * @served: scrub-served
  * @found: scrub-found
  * @error: scrub-error
@@ -102,6 +103,7 @@ struct nl_sandbox {
 struct journal_health {
 	uint64_t done;
 	uint64_t total;
+	uint64_t waited;
 	uint64_t served;
 	uint32_t found;
 	uint32_t error;

@@ -12,12 +12,14 @@
 #include <unistd.h>
 
 #include "group/group.h"
+#include "netlink/nl.h"
 #include "peer/census.h"
 #include "reload.h"
 #include "service/service.h"
 
 #define CHANNEL_LINK	"anon_inode:[paxos]"
 #define VOTES_TEXT	(PAXOS_NODE_MAX * 64)
+#define READ_HANGS_MS	5000
 
 #define obstacle(r, ...)	((r)->obstacles++, fail(__VA_ARGS__))
 
@@ -96,6 +98,17 @@ static void check_restart(struct reload *r, struct local *g)
 	if (journal && access(journal, F_OK))
 		obstacle(r, "%s would not find its journal \"%s\": %s", g->label, journal,
 			 strerror(errno));
+}
+
+/* The read would keep the module loaded, and the group's start would hang at the same block. */
+static void check_scrub(struct reload *r, const struct local *g)
+{
+	struct paxosnl *nl = host_enter(r, g);
+	struct paxosnl_group group;
+
+	if (nl && !paxosnl_group_get(nl, g->name, &group) && nl->journal.waited >= READ_HANGS_MS)
+		obstacle(r, "%s would not start again, because a read of its journal hangs: check the disk",
+			 g->label);
 }
 
 /* A reload that was killed leaves such units, and this one must not report success over them. */
@@ -309,8 +322,10 @@ void check_all(struct reload *r)
 
 	check_module(r);
 	services_find(r);
-	for (g = r->groups; g; g = g->next)
+	for (g = r->groups; g; g = g->next) {
 		check_restart(r, g);
+		check_scrub(r, g);
+	}
 	units_each_active(r, check_unit);
 	check_quorums(r);
 	check_channels(r);
