@@ -20,7 +20,6 @@ struct paxos_stats;
 /**
  * struct paxos_remotes - the destinations of a namespace's LIVENESS messages, see remote.c
  * @table: hash table of the remotes; read under RCU, written under &paxos_net.mutex
- * @list: the same remotes; read under RCU, written under &paxos_net.mutex
  * @run_id: random number, drawn when this struct is set up; LIVENESS messages contain the number,
  *	so that their receivers notice a restart
  * @epoch: liveness epoch, see &struct paxos_epoch
@@ -28,7 +27,6 @@ struct paxos_stats;
  */
 struct paxos_remotes {
 	struct rhashtable table;
-	struct list_head list;
 	u64 run_id;
 	atomic64_t epoch;
 	atomic64_t number;
@@ -41,7 +39,7 @@ struct paxos_remotes {
  * @armed: expiry time of @timer; KTIME_MAX = not armed; 0 = the timer's handler is running or due,
  *	and will arm the timer itself
  * @rests_until: @timer does not expire before this time, even if @armed is earlier
- * @liveness_at: time of the next LIVENESS message, KTIME_MAX = none
+ * @liveness: the remotes that get LIVENESS messages, sorted by the time of the next one
  * @wake_passes: number of wake-up passes that remain, 0 = none. When the liveness epoch ends, the
  *	timer walks through all groups to wake their quiesced leaders. Each walk is one pass.
  * @wake_next: id of the group at which the current pass continues
@@ -52,7 +50,7 @@ struct paxos_timer {
 	struct timerqueue_head due;
 	ktime_t armed;
 	ktime_t rests_until;
-	ktime_t liveness_at;
+	struct timerqueue_head liveness;
 	unsigned int wake_passes;
 	unsigned long wake_next;
 	struct hrtimer timer;

@@ -47,6 +47,29 @@ static void timer_start(struct paxos_timer *timer, ktime_t when)
 		hrtimer_start(&timer->timer, timer->rests_until, HRTIMER_MODE_ABS_SOFT);
 }
 
+static void dequeue(struct timerqueue_head *queue, struct timerqueue_node *node)
+{
+	if (!RB_EMPTY_NODE(&node->node))
+		timerqueue_del(queue, node);
+}
+
+static void enqueue(struct paxos_timer *timer, struct timerqueue_head *queue,
+		    struct timerqueue_node *node, u64 ms)
+{
+	dequeue(queue, node);
+	node->expires = ms_to_ktime(ms);
+	timerqueue_add(queue, node);
+	if (node->expires < timer->armed)
+		timer_start(timer, node->expires);
+}
+
+static ktime_t first_expiry(struct timerqueue_head *queue)
+{
+	const struct timerqueue_node *first = timerqueue_getnext(queue);
+
+	return first ? first->expires : KTIME_MAX;
+}
+
 /**
  * paxos_timer_restart - arm the timer again after its handler ran
  * @timer: the timer
@@ -56,17 +79,15 @@ static void timer_start(struct paxos_timer *timer, ktime_t when)
  */
 void paxos_timer_restart(struct paxos_timer *timer, ktime_t rests_until)
 {
-	struct timerqueue_node *first;
+	ktime_t next;
 
 	spin_lock(&timer->lock);
 	timer->rests_until = rests_until;
-	first = timerqueue_getnext(&timer->due);
+	next = min(first_expiry(&timer->due), first_expiry(&timer->liveness));
 	if (timer->wake_passes)
 		timer_start(timer, 0);
-	else if (first && first->expires <= timer->liveness_at)
-		timer_start(timer, first->expires);
-	else if (timer->liveness_at != KTIME_MAX)
-		timer_start(timer, timer->liveness_at);
+	else if (next != KTIME_MAX)
+		timer_start(timer, next);
 	else
 		timer->armed = KTIME_MAX;
 	spin_unlock(&timer->lock);
@@ -107,31 +128,38 @@ void paxos_timer_arm(struct paxos_group *group, u64 now, u64 deadline)
 		return;
 	group->armed = deadline;
 	spin_lock(&timer->lock);
-	if (!RB_EMPTY_NODE(&group->due.node))
-		timerqueue_del(&timer->due, &group->due);
-	group->due.expires = ms_to_ktime(deadline);
-	timerqueue_add(&timer->due, &group->due);
-	if (group->due.expires < timer->armed)
-		timer_start(timer, group->due.expires);
+	enqueue(timer, &timer->due, &group->due, deadline);
 	spin_unlock(&timer->lock);
 }
 
 /**
- * paxos_timer_set_liveness - set the time of the next LIVENESS message
+ * paxos_timer_arm_liveness - set the time of a remote's next LIVENESS message
  * @timer: the timer
+ * @entry: the remote's entry
  * @due: the time in ms, U64_MAX = none; ignored if an earlier time is set
  *
- * Context: bottom halves off.
+ * Context: bottom halves off, RCU read side.
  */
-void paxos_timer_set_liveness(struct paxos_timer *timer, u64 due)
+void paxos_timer_arm_liveness(struct paxos_timer *timer, struct paxos_liveness_entry *entry,
+			      u64 due)
 {
+	struct timerqueue_node *node = &entry->node;
+
 	if (due == U64_MAX)
 		return;
 	spin_lock(&timer->lock);
-	timer->liveness_at = min(timer->liveness_at, ms_to_ktime(due));
-	if (timer->liveness_at < timer->armed)
-		timer_start(timer, timer->liveness_at);
+	if (!entry->ended && (RB_EMPTY_NODE(&node->node) || ms_to_ktime(due) < node->expires))
+		enqueue(timer, &timer->liveness, node, due);
 	spin_unlock(&timer->lock);
+}
+
+/* If the handler has just taken @entry, it is done with it within a grace period. */
+void paxos_timer_end_liveness(struct paxos_timer *timer, struct paxos_liveness_entry *entry)
+{
+	spin_lock_bh(&timer->lock);
+	entry->ended = true;
+	dequeue(&timer->liveness, &entry->node);
+	spin_unlock_bh(&timer->lock);
 }
 
 /**
@@ -168,7 +196,6 @@ void paxos_timer_end(struct paxos_group *group)
 	struct paxos_timer *timer = &group->home->timer;
 
 	spin_lock_bh(&timer->lock);
-	if (!RB_EMPTY_NODE(&group->due.node))
-		timerqueue_del(&timer->due, &group->due);
+	dequeue(&timer->due, &group->due);
 	spin_unlock_bh(&timer->lock);
 }

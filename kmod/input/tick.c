@@ -18,7 +18,7 @@
 #include "tick.h"
 
 /*
- * One run of the timer ticks at most this many due groups, and wakes at most this many quiesced
+ * One run of the timer handles at most this many each of due remotes, due groups and quiesced
  * leaders, so that other softirqs are not delayed.
  */
 #define AT_ONCE		128
@@ -40,34 +40,31 @@ static bool may_tick(unsigned int done, ktime_t start)
 	return done < AT_ONCE && ktime_get_boottime() - start < RUN_NS;
 }
 
-static struct paxos_group *take_due(struct paxos_timer *timer, ktime_t now)
+static struct timerqueue_node *take_due(struct paxos_timer *timer, struct timerqueue_head *queue,
+					ktime_t now)
 {
 	struct timerqueue_node *first;
 
 	spin_lock(&timer->lock);
 	timer->armed = 0;
-	first = timerqueue_getnext(&timer->due);
+	first = timerqueue_getnext(queue);
 	if (first && first->expires <= now)
-		timerqueue_del(&timer->due, first);
+		timerqueue_del(queue, first);
 	else
 		first = NULL;
 	spin_unlock(&timer->lock);
-	return first ? container_of(first, struct paxos_group, due) : NULL;
+	return first;
 }
 
 static void send_liveness(struct paxos_timer *timer, ktime_t now)
 {
 	struct paxos_net *home = container_of(timer, struct paxos_net, timer);
-	bool due;
+	struct timerqueue_node *node;
+	unsigned int done = 0;
 
-	spin_lock(&timer->lock);
-	timer->armed = 0;
-	due = timer->liveness_at <= now;
-	if (due)
-		timer->liveness_at = KTIME_MAX;
-	spin_unlock(&timer->lock);
-	if (due)
-		paxos_timer_set_liveness(timer, paxos_remote_send_due(home, ktime_to_ms(now)));
+	while (may_tick(done++, now) && (node = take_due(timer, &timer->liveness, now)))
+		paxos_remote_tick(home, container_of(node, struct paxos_remote, due.node),
+				  ktime_to_ms(now));
 }
 
 /*
@@ -131,14 +128,15 @@ static enum hrtimer_restart timer_tick(struct hrtimer *hrtimer)
 	struct paxos_timer *timer = container_of(hrtimer, struct paxos_timer, timer);
 	struct paxos_net *home = container_of(timer, struct paxos_net, timer);
 	const ktime_t now = ktime_get_boottime();
-	struct paxos_group *group;
+	struct timerqueue_node *node;
 	unsigned int done = 0;
 
 	rcu_read_lock();
 	paxos_scratch_lock();
 	send_liveness(timer, now);
 	paxos_coalesce_begin();
-	while (may_tick(done++, now) && (group = take_due(timer, now))) {
+	while (may_tick(done++, now) && (node = take_due(timer, &timer->due, now))) {
+		struct paxos_group *group = container_of(node, struct paxos_group, due);
 		struct paxos_event event = { .type = PAXOS_EVENT_TICK };
 
 		paxos_group_step(group, &event);
@@ -163,7 +161,7 @@ void paxos_tick_open(struct paxos_net *home)
 	timerqueue_init_head(&timer->due);
 	timer->armed = KTIME_MAX;
 	timer->rests_until = 0;
-	timer->liveness_at = KTIME_MAX;
+	timerqueue_init_head(&timer->liveness);
 	timer->wake_passes = 0;
 	timer->wake_next = 0;
 	hrtimer_setup(&timer->timer, timer_tick, CLOCK_BOOTTIME, HRTIMER_MODE_ABS_SOFT);
@@ -178,5 +176,6 @@ void paxos_tick_open(struct paxos_net *home)
 void paxos_tick_close(struct paxos_net *home)
 {
 	WARN_ON_ONCE(timerqueue_getnext(&home->timer.due));
+	WARN_ON_ONCE(timerqueue_getnext(&home->timer.liveness));
 	hrtimer_cancel(&home->timer.timer);
 }

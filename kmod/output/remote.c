@@ -9,7 +9,6 @@
 #include <linux/ip.h>
 #include <linux/ipv6.h>
 #include <linux/random.h>
-#include <linux/rculist.h>
 #include <linux/rhashtable.h>
 #include <linux/slab.h>
 #include <linux/udp.h>
@@ -24,11 +23,6 @@
 #include "group/trace.h"
 #include "remote.h"
 #include "xmit.h"
-
-/*
- * One run of the timer sends at most this many LIVENESS messages. The rest wait for the next run.
- */
-#define AT_ONCE		128
 
 static const struct rhashtable_params table_params = {
 	.key_len = sizeof_field(struct paxos_remote, key),
@@ -60,7 +54,6 @@ int paxos_remote_open(struct paxos_net *home)
 {
 	struct paxos_remotes *all = &home->remotes;
 
-	INIT_LIST_HEAD(&all->list);
 	do
 		get_random_bytes(&all->run_id, sizeof(all->run_id));
 	while (!all->run_id);
@@ -75,7 +68,7 @@ int paxos_remote_open(struct paxos_net *home)
  */
 void paxos_remote_close(struct paxos_net *home)
 {
-	WARN_ON_ONCE(!list_empty(&home->remotes.list));
+	WARN_ON_ONCE(atomic_read(&home->remotes.table.nelems));
 	rhashtable_destroy(&home->remotes.table);
 }
 
@@ -91,6 +84,7 @@ static struct paxos_remote *remote_alloc(const struct paxos_remote_key *key,
 		kfree(remote);
 		return NULL;
 	}
+	timerqueue_init(&remote->due.node);
 	remote->key = *key;
 	remote->secret = *secret;
 	remote->link.addr = user->addr;
@@ -191,7 +185,6 @@ struct paxos_remote *paxos_remote_get(struct paxos_net *home, struct paxos_socke
 		remote_free(remote);
 		return ERR_PTR(-ENOMEM);
 	}
-	list_add_tail_rcu(&remote->list, &all->list);
 	return remote;
 }
 
@@ -217,7 +210,7 @@ void paxos_remote_put(struct paxos_net *home, struct paxos_peer_link *user)
 	if (!list_empty(&remote->users))
 		return;
 	rhashtable_remove_fast(&home->remotes.table, &remote->by_key, table_params);
-	list_del_rcu(&remote->list);
+	paxos_timer_end_liveness(&home->timer, &remote->due);
 	call_rcu(&remote->link.rcu, remote_free_rcu);
 }
 
@@ -285,7 +278,7 @@ static struct paxos_remote *remote_of(struct paxos_group *group, int i)
 void paxos_remote_want_liveness(struct paxos_group *group)
 {
 	const u64 now = group->core.now, until = paxos_quiesce_until(&group->core);
-	u64 due = U64_MAX, members;
+	u64 due, members;
 
 	for (members = group->core.members; members; members &= members - 1) {
 		struct paxos_remote *remote = remote_of(group, __ffs64(members));
@@ -294,10 +287,10 @@ void paxos_remote_want_liveness(struct paxos_group *group)
 			continue;
 		spin_lock(&remote->lock);
 		paxos_liveness_want(&remote->liveness, group->core.config.heartbeat, now, until);
-		due = min(due, paxos_liveness_due(&remote->liveness, now));
+		due = paxos_liveness_due(&remote->liveness, now);
 		spin_unlock(&remote->lock);
+		paxos_timer_arm_liveness(&group->home->timer, &remote->due, due);
 	}
-	paxos_timer_set_liveness(&group->home->timer, due);
 }
 
 /**
@@ -369,27 +362,17 @@ static u64 due_at(struct paxos_remote *remote, u64 now)
 }
 
 /**
- * paxos_remote_send_due - send the LIVENESS messages that are due
+ * paxos_remote_tick - send a remote's LIVENESS message if it is due, and plan the next one
  * @home: the namespace's state
+ * @remote: a remote that the timer has taken from its queue
  * @now: the time in ms
  *
  * Context: bottom halves off, RCU read side.
- * Return: time of the next message in ms, U64_MAX = none.
  */
-u64 paxos_remote_send_due(struct paxos_net *home, u64 now)
+void paxos_remote_tick(struct paxos_net *home, struct paxos_remote *remote, u64 now)
 {
-	struct paxos_remote *remote;
-	unsigned int left = AT_ONCE;
-	u64 next = U64_MAX;
-
-	list_for_each_entry_rcu(remote, &home->remotes.list, list) {
-		if (left && due_at(remote, now) <= now) {
-			remote_send(home, remote, now, false);
-			left--;
-		}
-		next = min(next, due_at(remote, now));
-	}
-	return next;
+	remote_send(home, remote, now, false);
+	paxos_timer_arm_liveness(&home->timer, &remote->due, due_at(remote, now));
 }
 
 static struct paxos_remote *remote_find(struct paxos_socket *socket, const struct sk_buff *skb,

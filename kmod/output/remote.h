@@ -13,6 +13,7 @@
 #include "core/wire/liveness.h"
 #include "core/wire/tag.h"
 #include "group/addr.h"
+#include "group/timer.h"
 
 struct paxos_group;
 struct paxos_net;
@@ -37,7 +38,7 @@ struct paxos_remote_key {
 /**
  * struct paxos_remote - an address of another host, with the socket and key used for it
  * @by_key: entry in &paxos_remotes.table
- * @list: entry in &paxos_remotes.list
+ * @due: entry in &paxos_timer.liveness
  * @key: hash key
  * @secret: key that authenticates the LIVENESS messages
  * @link: address of the other host and the routes to it; it has the highest marks of @users
@@ -47,7 +48,7 @@ struct paxos_remote_key {
  */
 struct paxos_remote {
 	struct rhash_head by_key;
-	struct list_head list;
+	struct paxos_liveness_entry due;
 	struct paxos_remote_key key;
 	struct paxos_key secret;
 	struct paxos_peer_link link;
@@ -67,7 +68,7 @@ u64 paxos_remote_epoch(struct paxos_net *home);
 void paxos_remote_end_epoch(struct paxos_net *home);
 void paxos_remote_want_liveness(struct paxos_group *group);
 void paxos_remote_read_status(struct paxos_group *group, struct paxos_node_status *heard);
-u64 paxos_remote_send_due(struct paxos_net *home, u64 now);
+void paxos_remote_tick(struct paxos_net *home, struct paxos_remote *remote, u64 now);
 enum paxos_reason paxos_remote_receive(struct paxos_socket *socket, const struct sk_buff *skb,
 				       const u8 *bytes);
 

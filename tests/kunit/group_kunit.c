@@ -23,6 +23,7 @@
 #include "group/stats.h"
 #include "group/timer.h"
 #include "output/complete.h"
+#include "output/remote.h"
 #include "run.h"
 
 #define GROUP		0x67726f75
@@ -449,6 +450,106 @@ static void groups_can_be_deleted_while_their_timers_run(struct kunit *test)
 	}
 }
 
+/* Make a group whose members share no remote with those of another @number. */
+static struct paxos_group *begin_full_group(struct kunit *test, u32 number)
+{
+	char name[PAXOS_NAME_MAX + 1];
+	struct paxos_group *group;
+	u8 node;
+
+	snprintf(name, sizeof(name), "kunit-%u", number);
+	group = begin_group(test, GROUP + number, name);
+	for (node = 2; node <= PAXOS_NODE_MAX; node++) {
+		struct paxos_addr to = addr(0x7f000000 + node, PORT + number);
+
+		KUNIT_ASSERT_EQ(test, paxos_peer_add(group, node, PAXOS_ROLE_LEARNER, &to, NULL), 0);
+	}
+	return group;
+}
+
+static struct paxos_remote *remote_of(struct paxos_group *group, u8 node)
+{
+	return rcu_dereference_protected(group->peer[node - 1], true)->remote;
+}
+
+static void want_liveness(struct paxos_group *group)
+{
+	rcu_read_lock();
+	spin_lock_bh(&group->lock);
+	group->core.now = paxos_timer_now();
+	paxos_remote_want_liveness(group);
+	spin_unlock_bh(&group->lock);
+	rcu_read_unlock();
+}
+
+/* Wait until each member of @group has got a LIVENESS with a number above @number. */
+static bool wait_for_liveness(struct paxos_group *group, u64 number)
+{
+	const unsigned long end = jiffies + 10 * HZ;
+	u8 node;
+
+	for (node = 2; node <= PAXOS_NODE_MAX; node++) {
+		while (READ_ONCE(remote_of(group, node)->liveness.sent) <= number) {
+			if (time_after(jiffies, end))
+				return false;
+			msleep(20);
+		}
+	}
+	return true;
+}
+
+/* More remotes are due than one run of the timer handles. P34 */
+static void timer_visits_only_the_remotes_that_are_due(struct kunit *test)
+{
+	struct paxos_group *idle = begin_full_group(test, 0), *group[3];
+	struct paxos_liveness *unvisited = &remote_of(idle, 2)->liveness;
+	struct paxos_net *home = idle->home;
+	u32 i;
+
+	/* Any look at the time of the next message would end this period, which is over. */
+	unvisited->until = 1;
+	for (i = 0; i < ARRAY_SIZE(group); i++)
+		group[i] = begin_full_group(test, 1 + i);
+	for (i = 0; i < ARRAY_SIZE(group); i++)
+		want_liveness(group[i]);
+	for (i = 0; i < ARRAY_SIZE(group); i++)
+		KUNIT_EXPECT_TRUE(test, wait_for_liveness(group[i], 0));
+	KUNIT_EXPECT_EQ(test, unvisited->until, 1);
+	for (i = 0; i < ARRAY_SIZE(group); i++)
+		end_group(group[i]);
+	KUNIT_EXPECT_NULL(test, timerqueue_getnext(&home->timer.liveness));
+	end_group(idle);
+}
+
+static void liveness_is_repeated_without_a_new_request(struct kunit *test)
+{
+	struct paxos_group *group = begin_full_group(test, 0);
+
+	/* This is how long the request lasts. */
+	group->core.config.timeout_max = 60000;
+	want_liveness(group);
+	KUNIT_EXPECT_TRUE(test, wait_for_liveness(group, 0));
+	KUNIT_EXPECT_TRUE(test, wait_for_liveness(group,
+						  atomic64_read(&group->home->remotes.number)));
+	end_group(group);
+}
+
+/* A step or the timer may still have the remote when its last user leaves. */
+static void ended_remote_does_not_return_to_the_timer(struct kunit *test)
+{
+	struct paxos_timer *timer = &home_of_test()->timer;
+	struct paxos_liveness_entry entry = { };
+	const u64 due = paxos_timer_now() + 60000;
+
+	timerqueue_init(&entry.node);
+	paxos_timer_end_liveness(timer, &entry);
+	local_bh_disable();
+	paxos_timer_arm_liveness(timer, &entry, due);
+	local_bh_enable();
+	KUNIT_EXPECT_NULL(test, timerqueue_getnext(&timer->liveness));
+	paxos_timer_end_liveness(timer, &entry);
+}
+
 /* Submit three values, as a netlink socket does. */
 static int submit(struct paxos_group *group, u64 owner, u64 sequence)
 {
@@ -593,6 +694,9 @@ static struct kunit_case group_cases[] = {
 	KUNIT_CASE(closed_socket_drops_its_ballots),
 	KUNIT_CASE(deleted_group_drops_its_ballots),
 	KUNIT_CASE(groups_can_be_deleted_while_their_timers_run),
+	KUNIT_CASE(timer_visits_only_the_remotes_that_are_due),
+	KUNIT_CASE(liveness_is_repeated_without_a_new_request),
+	KUNIT_CASE(ended_remote_does_not_return_to_the_timer),
 	KUNIT_CASE(closed_socket_drops_its_submissions),
 	KUNIT_CASE(results_follow_those_of_a_delayed_step),
 	KUNIT_CASE(refusal_follows_the_results_of_a_delayed_step),
