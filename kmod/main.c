@@ -33,7 +33,7 @@ static int __net_init open_net(struct net *net)
 	home->net = net;
 	mutex_init(&home->mutex);
 	mutex_init(&home->owner_mutex);
-	hash_init(home->owners);
+	home->owners = RB_ROOT;
 	INIT_LIST_HEAD(&home->sockets);
 	paxos_tick_open(home);
 	home->stats = paxos_stats_alloc();

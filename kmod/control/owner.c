@@ -5,6 +5,7 @@
  */
 
 #include <linux/netlink.h>
+#include <linux/rbtree.h>
 #include <linux/slab.h>
 
 #include "core/state/submission.h"
@@ -41,7 +42,7 @@
  * @rcu: frees the owner after a grace period, because is_submitter() finds owners without a lock
  */
 struct paxos_owner {
-	struct hlist_node by_port;
+	struct rb_node by_port;
 	struct list_head by_group;
 	struct paxos_group *group;
 	u64 port;
@@ -61,14 +62,55 @@ static void free_proposals(struct paxos_proposal *p)
 	}
 }
 
+static struct paxos_owner *owner_of(const struct rb_node *node)
+{
+	return rb_entry_safe(node, struct paxos_owner, by_port);
+}
+
+/* A program chooses its port, so a hash table with a known function could degenerate. P34 */
+static bool sorts_before(const struct paxos_group *group, u64 port, const struct paxos_owner *owner)
+{
+	if (port != owner->port)
+		return port < owner->port;
+	return (unsigned long)group < (unsigned long)owner->group;
+}
+
+static int compare_port(const void *port, const struct rb_node *node)
+{
+	const u64 a = *(const u64 *)port, b = owner_of(node)->port;
+
+	return (a > b) - (a < b);
+}
+
+/* Under RCU alone, this may miss an owner while the tree is being changed. */
 static struct paxos_owner *owner_find(const struct paxos_group *group, u64 port)
 {
-	struct paxos_owner *owner;
+	struct rb_node *node = READ_ONCE(group->home->owners.rb_node);
 
-	hash_for_each_possible(group->home->owners, owner, by_port, port)
+	while (node) {
+		struct paxos_owner *owner = owner_of(node);
+
 		if (owner->port == port && owner->group == group)
 			return owner;
+		node = sorts_before(group, port, owner) ? READ_ONCE(node->rb_left) :
+							  READ_ONCE(node->rb_right);
+	}
 	return NULL;
+}
+
+static void owner_insert(struct rb_root *root, struct paxos_owner *owner)
+{
+	struct rb_node **link = &root->rb_node, *parent = NULL, *node;
+
+	while (*link) {
+		parent = *link;
+		link = sorts_before(owner->group, owner->port, owner_of(parent)) ?
+		       &parent->rb_left : &parent->rb_right;
+	}
+	rb_link_node(&owner->by_port, parent, &node);
+	/* Pairs with owner_find(). sparse rejects rb_link_node_rcu(), which does the same. */
+	smp_store_release(link, node);
+	rb_insert_color(node, root);
 }
 
 static struct paxos_owner *find_or_add(struct paxos_group *group, u64 port)
@@ -82,14 +124,15 @@ static struct paxos_owner *find_or_add(struct paxos_group *group, u64 port)
 		return NULL;
 	owner->group = group;
 	owner->port = port;
-	hash_add_rcu(group->home->owners, &owner->by_port, port);
+	owner_insert(&group->home->owners, owner);
 	list_add(&owner->by_group, &group->owners);
 	return owner;
 }
 
 static void owner_del(struct paxos_owner *owner)
 {
-	hash_del_rcu(&owner->by_port);
+	owner->group->ballots -= owner->ballots;
+	rb_erase(&owner->by_port, &owner->group->home->owners);
 	list_del(&owner->by_group);
 	kfree_rcu(owner, rcu);
 }
@@ -100,22 +143,12 @@ static void del_unused(struct paxos_owner *owner)
 		owner_del(owner);
 }
 
-static bool has_ballot_room(const struct paxos_group *group)
-{
-	const struct paxos_owner *owner;
-	unsigned int ballots = 0;
-
-	list_for_each_entry(owner, &group->owners, by_group)
-		ballots += owner->ballots;
-	return ballots < BALLOTS_MAX;
-}
-
 static int hand_out(struct paxos_group *group, struct paxos_event *event)
 {
 	struct paxos_owner *owner;
 	int err;
 
-	if (!has_ballot_room(group)) {
+	if (group->ballots >= BALLOTS_MAX) {
 		event->why = "too many ballots are handed out: drop some with ballot-del";
 		return -EBUSY;
 	}
@@ -123,8 +156,10 @@ static int hand_out(struct paxos_group *group, struct paxos_event *event)
 	if (!owner)
 		return -ENOMEM;
 	err = paxos_group_step(group, event);
-	if (!err)
+	if (!err) {
 		owner->ballots++;
+		group->ballots++;
+	}
 	del_unused(owner);
 	return err;
 }
@@ -174,6 +209,7 @@ int paxos_owner_drop(struct paxos_group *group, struct paxos_event *event)
 	owner = err ? NULL : owner_find(group, event->drop.owner);
 	if (owner) {
 		owner->ballots--;
+		group->ballots--;
 		del_unused(owner);
 	}
 	mutex_unlock(&home->owner_mutex);
@@ -232,12 +268,11 @@ int paxos_owner_barrier(struct paxos_group *group, u64 port, u64 cookie,
 static bool is_submitter(struct paxos_group *group, u64 port)
 {
 	const struct paxos_owner *owner;
-	bool known = false;
+	bool known;
 
 	rcu_read_lock();
-	hash_for_each_possible_rcu(group->home->owners, owner, by_port, port)
-		if (owner->port == port && owner->group == group)
-			known = READ_ONCE(owner->submits);
+	owner = owner_find(group, port);
+	known = owner && READ_ONCE(owner->submits);
 	rcu_read_unlock();
 	return known;
 }
@@ -308,23 +343,20 @@ void paxos_owner_drop_all(struct paxos_group *group, u64 owner)
  * @home: the namespace's state
  * @port: netlink port of the socket
  *
- * Returns at once if the hash bucket of @port is empty. That check needs no mutex, because no owner
- * with this port can be added any more. Only a request from the socket could add such an owner, and
- * a closed socket has finished all its requests.
+ * Returns at once if the namespace has no owners. That check needs no mutex, because no owner with
+ * this port can be added any more. Only a request from the socket could add such an owner, and a
+ * closed socket has finished all its requests.
  *
  * Context: process.
  */
 void paxos_owner_gone(struct paxos_net *home, u64 port)
 {
 	struct paxos_owner *owner;
-	struct hlist_node *next;
 
-	if (hlist_empty(&home->owners[hash_min(port, HASH_BITS(home->owners))]))
+	if (RB_EMPTY_ROOT(&home->owners))
 		return;
 	mutex_lock(&home->owner_mutex);
-	hash_for_each_possible_safe(home->owners, owner, next, by_port, port) {
-		if (owner->port != port)
-			continue;
+	while ((owner = owner_of(rb_find(&port, &home->owners, compare_port)))) {
 		/* A new socket with this port must not submit before the last part is dropped. */
 		WRITE_ONCE(owner->submits, false);
 		paxos_owner_drop_all(owner->group, port);
@@ -384,8 +416,10 @@ void paxos_owner_forget(struct paxos_group *group)
 	struct paxos_proposal *p;
 
 	mutex_lock(&home->owner_mutex);
-	list_for_each_entry_safe(owner, next, &group->owners, by_group)
+	list_for_each_entry_safe(owner, next, &group->owners, by_group) {
 		owner_del(owner);
+		cond_resched();
+	}
 	local_bh_disable();
 	paxos_scratch_lock();
 	spin_lock(&group->lock);

@@ -128,6 +128,7 @@ struct paxos_journal_health {
  * @memcg: memory cgroup that is charged for @pool
  * @key_file: path of the file with the newest key, NULL = unknown; guarded by @lock
  * @owners: sockets that hold ballots, wait for barriers or submit values; see owner.c
+ * @ballots: number of ballots that @owners hold
  * @channels: descriptors of programs, by channel number; see channel.c
  * @next_channel: where the search for the next channel number begins
  * @masked: number of masked channels that come from one without and with the right to submit
@@ -181,6 +182,7 @@ struct paxos_group {
 	struct mem_cgroup *memcg;
 	char *key_file;
 	struct list_head owners;
+	unsigned int ballots;
 	struct xarray channels;
 	u32 next_channel;
 	atomic_t masked[2];

@@ -4,10 +4,10 @@
 #define _PAXOS_PERNET_H
 
 #include <linux/atomic.h>
-#include <linux/hashtable.h>
 #include <linux/hrtimer.h>
 #include <linux/list.h>
 #include <linux/mutex.h>
+#include <linux/rbtree.h>
 #include <linux/rhashtable-types.h>
 #include <linux/spinlock.h>
 #include <linux/timerqueue.h>
@@ -67,8 +67,8 @@ struct paxos_timer {
  *	as interrupted if the counter rises during the dump.
  * @sockets: list of the open sockets; guarded by @mutex
  * @remotes: destinations of LIVENESS messages, and the liveness epoch of the namespace
- * @owner_mutex: guards @owners and &paxos_group.owners
- * @owners: owners of ballots, barriers and submissions, by netlink port; see owner.c
+ * @owner_mutex: guards @owners, &paxos_group.owners and &paxos_group.ballots
+ * @owners: owners of ballots, barriers and submissions, sorted by netlink port and group
  * @stats: counters for datagrams that belong to no group
  * @queue_dropped_at: time in ms when the counter queue-drops last rose, 0 = never
  * @quota: counts the groups and the CPU time of @timer, see quota.c
@@ -87,7 +87,7 @@ struct paxos_net {
 	struct list_head sockets;
 	struct paxos_remotes remotes;
 	struct mutex owner_mutex;	/* owners */
-	DECLARE_HASHTABLE(owners, 6);
+	struct rb_root owners;
 	struct paxos_stats __percpu *stats;
 	atomic64_t queue_dropped_at;
 	struct paxos_quota *quota;

@@ -407,6 +407,57 @@ static void closed_socket_drops_its_ballots(struct kunit *test)
 	end_group(group);
 }
 
+static void ballots_of_all_sockets_count_toward_the_limit(struct kunit *test)
+{
+	struct paxos_group *group = begin_voting_group(test);
+	u64 ballot, last;
+	u32 i;
+
+	for (i = 0; i < 1024; i++)
+		KUNIT_EXPECT_EQ(test, hand_out(group, OWNER + i / 2, &last), 0);
+	KUNIT_EXPECT_EQ(test, hand_out(group, OWNER - 1, &ballot), -EBUSY);
+	KUNIT_EXPECT_EQ(test, drop(group, OWNER + 511, last), 0);
+	paxos_owner_gone(group->home, OWNER);
+	for (i = 0; i < 3; i++)
+		KUNIT_EXPECT_EQ(test, hand_out(group, OWNER - 1, &ballot), 0);
+	KUNIT_EXPECT_EQ(test, hand_out(group, OWNER - 1, &ballot), -EBUSY);
+	end_group(group);
+}
+
+static u32 height_of(const struct rb_node *node)
+{
+	u32 left, right;
+
+	if (!node)
+		return 0;
+	left = height_of(node->rb_left);
+	right = height_of(node->rb_right);
+	return 1 + max(left, right);
+}
+
+/* P34 */
+static void many_owners_are_found_in_few_steps(struct kunit *test)
+{
+	struct paxos_group *group[] = {
+		begin_group(test, GROUP, "kunit"), begin_group(test, GROUP + 1, "kunit-1"),
+	};
+	struct paxos_net *home = group[0]->home;
+	const u32 ports = 512;
+	u32 i;
+
+	/* Each socket registers twice with each group. */
+	for (i = 0; i < 4 * ports; i++)
+		KUNIT_EXPECT_EQ(test, paxos_owner_submits(group[i % 2], 1 + i / 2 % ports, NULL), 0);
+	KUNIT_EXPECT_LE(test, height_of(home->owners.rb_node), 2 * ilog2(2 * ports));
+	for (i = 1; i < ports; i++)
+		paxos_owner_gone(home, i);
+	for (i = 0; i < ARRAY_SIZE(group); i++) {
+		KUNIT_EXPECT_TRUE(test, list_is_singular(&group[i]->owners));
+		end_group(group[i]);
+	}
+	KUNIT_EXPECT_TRUE(test, RB_EMPTY_ROOT(&home->owners));
+}
+
 static void deleted_group_drops_its_ballots(struct kunit *test)
 {
 	struct paxos_group *group = begin_voting_group(test);
@@ -415,9 +466,9 @@ static void deleted_group_drops_its_ballots(struct kunit *test)
 
 	KUNIT_EXPECT_EQ(test, hand_out(group, OWNER, &ballot), 0);
 	KUNIT_EXPECT_EQ(test, paxos_group_del(group, NULL), 0);
-	KUNIT_EXPECT_TRUE(test, hash_empty(home->owners));
+	KUNIT_EXPECT_TRUE(test, RB_EMPTY_ROOT(&home->owners));
 	KUNIT_EXPECT_EQ(test, hand_out(group, OWNER, &ballot), -ENODEV);
-	KUNIT_EXPECT_TRUE(test, hash_empty(home->owners));
+	KUNIT_EXPECT_TRUE(test, RB_EMPTY_ROOT(&home->owners));
 	paxos_owner_gone(home, OWNER);
 	paxos_group_put(group);
 }
@@ -692,6 +743,8 @@ static struct kunit_case group_cases[] = {
 	KUNIT_CASE(refused_key_does_not_change_the_log_size),
 	KUNIT_CASE(values_can_use_the_whole_log),
 	KUNIT_CASE(closed_socket_drops_its_ballots),
+	KUNIT_CASE(ballots_of_all_sockets_count_toward_the_limit),
+	KUNIT_CASE(many_owners_are_found_in_few_steps),
 	KUNIT_CASE(deleted_group_drops_its_ballots),
 	KUNIT_CASE(groups_can_be_deleted_while_their_timers_run),
 	KUNIT_CASE(timer_visits_only_the_remotes_that_are_due),

@@ -87,6 +87,37 @@ void list_del(struct hlist_node *entry)
 	*entry = (struct hlist_node){ };
 }
 
+/* The right subtree moves below the last node of the left one. */
+void rb_erase(struct rb_node *node, struct rb_root *root)
+{
+	struct rb_node **end = &node->rb_left, *last = NULL, *parent = node->parent;
+
+	for (; *end; end = &last->rb_right)
+		last = *end;
+	*end = node->rb_right;
+	if (*end)
+		(*end)->parent = last;
+	if (node->rb_left)
+		node->rb_left->parent = parent;
+	if (!parent)
+		root->rb_node = node->rb_left;
+	else if (parent->rb_left == node)
+		parent->rb_left = node->rb_left;
+	else
+		parent->rb_right = node->rb_left;
+}
+
+struct rb_node *rb_find(const void *key, const struct rb_root *root,
+			int (*compare)(const void *key, const struct rb_node *node))
+{
+	struct rb_node *node = root->rb_node;
+	int order;
+
+	while (node && (order = compare(key, node)))
+		node = order < 0 ? node->rb_left : node->rb_right;
+	return node;
+}
+
 static struct xa_entry **xa_seek(const struct xarray *xa, unsigned long index)
 {
 	struct xa_entry **at = (struct xa_entry **)&xa->first;

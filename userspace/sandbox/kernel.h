@@ -245,14 +245,23 @@ void list_del(struct hlist_node *entry);
 #define hlist_unhashed(entry)		(!(entry)->back)
 #define hlist_for_each_entry_safe	list_for_each_entry_safe
 
-#define DECLARE_HASHTABLE(name, bits)	struct hlist_head name[1]
-#define hash_min(key, bits)		0
-#define hash_add_rcu(table, entry, key)	list_add(entry, table)
-#define hash_del_rcu			list_del
-#define hash_for_each_possible(table, pos, field, key)	list_for_each_entry(pos, table, field)
-#define hash_for_each_possible_rcu	hash_for_each_possible
-#define hash_for_each_possible_safe(table, pos, later, field, key) \
-	list_for_each_entry_safe(pos, later, table, field)
+/* A search tree that is not balanced, because it has few entries. */
+struct rb_node {
+	struct rb_node *parent, *rb_left, *rb_right;
+};
+
+struct rb_root {
+	struct rb_node *rb_node;
+};
+
+void rb_erase(struct rb_node *node, struct rb_root *root);
+struct rb_node *rb_find(const void *key, const struct rb_root *root,
+			int (*compare)(const void *key, const struct rb_node *node));
+
+#define RB_EMPTY_ROOT(root)		(!(root)->rb_node)
+#define rb_entry_safe(node, type, field)	((node) ? container_of(node, type, field) : NULL)
+#define rb_link_node(node, up, link)	(*(node) = (struct rb_node){ up }, *(link) = (node))
+#define rb_insert_color			NOTHING
 
 /* The outboxes are sent one by one, so that list never has a second entry. */
 #define init_llist_head(head)		((head)->first = NULL)
