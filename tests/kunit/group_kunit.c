@@ -15,6 +15,7 @@
 #include "control/owner.h"
 #include "control/peer.h"
 #include "control/submit.h"
+#include "core/state/submission.h"
 #include "group/group.h"
 #include "group/memory.h"
 #include "group/pernet.h"
@@ -651,6 +652,26 @@ static void closed_socket_drops_its_submissions(struct kunit *test)
 	paxos_group_put(group);
 }
 
+static void closed_socket_drops_more_submissions_than_one_step(struct kunit *test)
+{
+	struct paxos_group_params p = params(GROUP, "kunit");
+	struct paxos_event init = { .type = PAXOS_EVENT_INIT };
+	struct paxos_net *home = home_of_test();
+	struct paxos_group *group;
+	u64 sequence;
+
+	p.window = 2 * PAXOS_DROP_MAX;
+	KUNIT_ASSERT_EQ(test, paxos_group_add(home, &p, NULL), 0);
+	group = paxos_group_find_id(home, GROUP);
+	KUNIT_EXPECT_EQ(test, paxos_group_step(group, &init), 0);
+	for (sequence = 1; sequence <= PAXOS_DROP_MAX; sequence += 3)
+		KUNIT_EXPECT_EQ(test, submit(group, OWNER, sequence), 0);
+	KUNIT_EXPECT_GT(test, group->core.submissions.count, PAXOS_DROP_MAX);
+	paxos_owner_gone(home, OWNER);
+	KUNIT_EXPECT_EQ(test, group->core.submissions.count, 0);
+	end_group(group);
+}
+
 /**
  * struct race - a group in which another CPU was delayed between a step and its output
  * @group: the group; this node is its only voter, and leads
@@ -751,6 +772,7 @@ static struct kunit_case group_cases[] = {
 	KUNIT_CASE(liveness_is_repeated_without_a_new_request),
 	KUNIT_CASE(ended_remote_does_not_return_to_the_timer),
 	KUNIT_CASE(closed_socket_drops_its_submissions),
+	KUNIT_CASE(closed_socket_drops_more_submissions_than_one_step),
 	KUNIT_CASE(results_follow_those_of_a_delayed_step),
 	KUNIT_CASE(refusal_follows_the_results_of_a_delayed_step),
 	{}
