@@ -354,6 +354,34 @@ static void decided_does_not_apply_to_a_vote_at_another_ballot(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, out->msg.learn.upto, 1);
 }
 
+/* The range is 2 to 5. The vote in 3 has another ballot, and 4 is decided already. */
+static void decided_range_tells_each_ballot_that_awaits_it_once(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	const u64 leader = paxos_ballot_make(50, 2, true), other = paxos_ballot_make(51, 3, true);
+	struct paxos_value *v = cluster_value(node, 1, 50);
+	u64 ballot[7], i, told = 0;
+	struct paxos_note *note;
+
+	for (i = 1; i <= 6; i++) {
+		ballot[i] = cluster_hand_out(node, OWNER, 0);
+		KUNIT_ASSERT_EQ(test, cluster_prepare(node, OWNER, ballot[i], i, true), 0);
+	}
+	for (i = 1; i <= 6; i++)
+		receive_accept(test, node, leader, i, v);
+	receive_accept(test, node, other, 3, v);
+	receive_decided(node, 2, leader, 4, 4);
+	KUNIT_EXPECT_EQ(test, receive_decided(node, 2, leader, 2, 5), PAXOS_REASON_OK);
+	for (i = 0; (note = cluster_note(node, PAXOS_NOTE_CHOSEN, i)); i++) {
+		KUNIT_EXPECT_EQ(test, note->ballot, ballot[note->instance]);
+		KUNIT_EXPECT_TRUE(test, paxos_vid_equal(&note->id, &v->id));
+		KUNIT_EXPECT_TRUE(test, is_chosen(node, note->instance, v));
+		told += 1ULL << note->instance;
+	}
+	KUNIT_EXPECT_EQ(test, told, 1ULL << 2 | 1ULL << 5);
+	KUNIT_EXPECT_NOT_NULL(test, paxos_core_proposal(&node->core, ballot[1]));
+}
+
 static void decided_range_in_an_accept_is_applied(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -875,6 +903,7 @@ static struct kunit_case learner_cases[] = {
 	KUNIT_CASE(decided_makes_the_vote_at_that_ballot_chosen),
 	KUNIT_CASE_PARAM(decided_does_not_apply_to_a_vote_at_another_ballot,
 			 mismatches_gen_params),
+	KUNIT_CASE(decided_range_tells_each_ballot_that_awaits_it_once),
 	KUNIT_CASE(decided_range_in_an_accept_is_applied),
 	KUNIT_CASE(decided_is_applied_only_within_the_window),
 	KUNIT_CASE(second_chosen_value_is_refused_with_an_alarm),

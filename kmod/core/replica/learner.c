@@ -69,6 +69,54 @@ static void choose_reassembly(struct paxos_reassembly *r, u64 ballot)
 	r->ballot = PAXOS_BALLOT_CHOSEN;
 }
 
+/* P18a */
+static bool is_open_vote_at(const struct paxos_slot *slot, u64 ballot)
+{
+	return slot && !slot->chosen && slot->vval && slot->vbal == ballot;
+}
+
+/* Choose the votes at @ballot from @s to @upto. Returns true if the prefix can pass them all. */
+static bool choose_votes(struct paxos_core *core, u64 ballot, u64 s, u64 upto,
+			 struct paxos_outbox *ob)
+{
+	struct paxos_slot *slot = NULL;
+	bool complete = true;
+
+	for (; s <= upto; s++) {
+		slot = paxos_log_after(&core->log, slot, s - 1);
+		if (is_open_vote_at(slot, ballot))
+			paxos_learner_vote_chosen(core, slot, ob);
+		else if (slot && !slot->chosen)
+			choose_reassembly(&slot->reassembly, ballot);
+		/* The decided prefix stops at a damaged change of the membership. */
+		complete &= slot && slot->chosen && slot->chosen->kind != PAXOS_KIND_MEMBERSHIP;
+	}
+	return complete;
+}
+
+/*
+ * Like choose_votes(), which would walk all proposals for each instance. Tell the proposals in one
+ * walk, and hide them meanwhile. P34
+ */
+static noinline bool choose_votes_beside_proposals(struct paxos_core *core, u64 ballot, u64 first,
+						   u64 upto, struct paxos_outbox *ob)
+{
+	struct paxos_proposal *all = core->proposals, *p;
+	bool complete;
+
+	for (p = all; p; p = p->next) {
+		const u64 instance = paxos_proposal_awaited(p);
+		const struct paxos_slot *slot = paxos_log_find(&core->log, instance);
+
+		if (instance >= first && instance <= upto && is_open_vote_at(slot, ballot))
+			paxos_core_tell_proposal(p, slot->vval, ob);
+	}
+	core->proposals = NULL;
+	complete = choose_votes(core, ballot, first, upto, ob);
+	core->proposals = all;
+	return complete;
+}
+
 /**
  * paxos_learner_decided - receive DECIDED: a quorum voted at one ballot
  * @core: the group
@@ -80,7 +128,7 @@ static void choose_reassembly(struct paxos_reassembly *r, u64 ballot)
  * an instance of the range has exactly that ballot, the value of the vote is chosen. For all other
  * instances of the range, this node has to ask a member for the value.
  *
- * Context: any, under the group's lock; O(range), at most the window.
+ * Context: any, under the group's lock; O(range + proposals).
  * Return: PAXOS_REASON_OK; DUPLICATE if the decided prefix covers the range; or FAST if the ballot
  * is not classic.
  */
@@ -90,7 +138,6 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 	u64 s = max(d->first, core->log.prefix + 1);
 	u64 upto = min(d->upto, paxos_log_window_end(&core->log));
 	bool complete = s == core->log.prefix + 1 && upto == d->upto;
-	struct paxos_slot *slot = NULL;
 
 	if (d->ballot == core->leader.ballot)
 		core->leader.announced = max(core->leader.announced, d->upto);
@@ -98,15 +145,10 @@ enum paxos_reason paxos_learner_decided(struct paxos_core *core, u8 from,
 		return PAXOS_REASON_DUPLICATE;
 	if (!paxos_ballot_is_classic(d->ballot))
 		return PAXOS_REASON_FAST;
-	for (; s <= upto; s++) {
-		slot = paxos_log_after(&core->log, slot, s - 1);
-		if (slot && !slot->chosen && slot->vval && slot->vbal == d->ballot)
-			paxos_learner_vote_chosen(core, slot, ob);
-		else if (slot && !slot->chosen)
-			choose_reassembly(&slot->reassembly, d->ballot);
-		/* The decided prefix stops at a damaged change of the membership. */
-		complete &= slot && slot->chosen && slot->chosen->kind != PAXOS_KIND_MEMBERSHIP;
-	}
+	if (core->proposals && core->proposals->next)
+		complete &= choose_votes_beside_proposals(core, d->ballot, s, upto, ob);
+	else
+		complete &= choose_votes(core, d->ballot, s, upto, ob);
 	if (!complete)
 		paxos_catchup_set_target(core, from, d->upto);
 	return PAXOS_REASON_OK;

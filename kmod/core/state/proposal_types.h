@@ -81,6 +81,12 @@ static inline bool paxos_proposal_is_busy(const struct paxos_proposal *p)
 	return p->phase == PAXOS_PHASE_FETCHING || p->phase == PAXOS_PHASE_ACCEPTING;
 }
 
+/* Get the instance whose decision concerns the proposal, 0 = none. */
+static inline u64 paxos_proposal_awaited(const struct paxos_proposal *p)
+{
+	return p->single && !p->instance ? p->from : p->instance;
+}
+
 static inline void paxos_proposal_forget_value(struct paxos_proposal *p)
 {
 	paxos_value_put(p->value);

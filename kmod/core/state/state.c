@@ -219,6 +219,24 @@ struct paxos_proposal *paxos_core_proposal(const struct paxos_core *core, u64 ba
 	return NULL;
 }
 
+/* @value is chosen in the instance that @p awaits. See paxos_core_tell_chosen(). */
+void paxos_core_tell_proposal(struct paxos_proposal *p, const struct paxos_value *value,
+			      struct paxos_outbox *ob)
+{
+	struct paxos_note *note = p->granted ? NULL : paxos_outbox_note(ob, PAXOS_NOTE_CHOSEN);
+
+	if (note) {
+		note->owner = p->owner;
+		note->ballot = p->ballot;
+		note->instance = paxos_proposal_awaited(p);
+		note->id = value->id;
+		note->kind = value->kind;
+	}
+	paxos_proposal_end_phase_2(p);
+	if (p->single)
+		p->phase = PAXOS_PHASE_OVER;
+}
+
 /**
  * paxos_core_tell_chosen - end phase 2 of the proposals for one decided instance
  * @core: the group
@@ -235,24 +253,9 @@ void paxos_core_tell_chosen(struct paxos_core *core, const struct paxos_slot *sl
 {
 	struct paxos_proposal *p;
 
-	for (p = core->proposals; p; p = p->next) {
-		struct paxos_note *note;
-
-		if (p->instance != slot->instance &&
-		    !(p->single && p->from == slot->instance))
-			continue;
-		note = p->granted ? NULL : paxos_outbox_note(ob, PAXOS_NOTE_CHOSEN);
-		if (note) {
-			note->owner = p->owner;
-			note->ballot = p->ballot;
-			note->instance = slot->instance;
-			note->id = slot->chosen->id;
-			note->kind = slot->chosen->kind;
-		}
-		paxos_proposal_end_phase_2(p);
-		if (p->single)
-			p->phase = PAXOS_PHASE_OVER;
-	}
+	for (p = core->proposals; p; p = p->next)
+		if (paxos_proposal_awaited(p) == slot->instance)
+			paxos_core_tell_proposal(p, slot->chosen, ob);
 }
 
 /**
