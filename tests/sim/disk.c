@@ -355,6 +355,8 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 		sim->forgot |= sim->plan.forget;
 		node->old = true;
 	}
+	if (cut && !node->old && !sim->unchecked)
+		durable_cut(sim, node);
 	show_batches(sim, d, cut || node->old);
 	if (!cut && !node->old && !sim->unchecked)
 		durable_restored(sim, node);

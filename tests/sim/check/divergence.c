@@ -170,7 +170,7 @@ static bool has_majority(struct tree *tree, const struct sim_node *node)
 /* A start has written one batch, so the journal had those below its head, less one. */
 static void note_start(struct watched *w, const struct sim_node *node)
 {
-	const bool survives = w->batch && node->born != node->starts &&
+	const bool survives = w->batch && node->born <= w->starts &&
 			      w->batch < node->disk->journal.ring.head.number - 1;
 
 	*w = (struct watched){

@@ -73,6 +73,20 @@ void durable_saved(struct sim *sim, const struct sim_node *node, const uint8_t *
 }
 
 /*
+ * The journal has lost its last batches, which held no new promise or vote, but may have held
+ * learned values. The caller shows the other batches again.
+ */
+void durable_cut(struct sim *sim, const struct sim_node *node)
+{
+	struct saved *saved = sim->history->saved[node->id - 1];
+	uint64_t s;
+
+	for (s = 1; saved && s <= SIM_INSTANCES; s++)
+		if (saved->slot[s].ballot == UINT64_MAX)
+			saved->slot[s] = (struct saved_slot){ 0 };
+}
+
+/*
  * Members report their batch numbers to each other. @node stores the reported numbers on its disk.
  * Get the highest number that @node has stored for @member.
  */
