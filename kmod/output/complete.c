@@ -382,7 +382,7 @@ void paxos_complete_watchers(struct paxos_group *group)
 
 /**
  * paxos_complete_detach - separate a channel from its group, and wake the channel's readers
- * @ch: the channel
+ * @ch: the channel, which has left &paxos_group.channels
  *
  * Context: process, or RCU read side; not under the group's lock.
  */
@@ -414,8 +414,12 @@ void paxos_complete_detach_all(struct paxos_group *group)
 	spin_unlock_bh(&group->output_lock);
 	rcu_read_lock();
 	xa_for_each(&group->channels, number, ch) {
-		paxos_complete_detach(ch);
+		/*
+		 * Erase first. Closing a detached channel starts its grace period at once, so a
+		 * revocation that found it after that could use it after it was freed.
+		 */
 		xa_erase(&group->channels, number);
+		paxos_complete_detach(ch);
 	}
 	rcu_read_unlock();
 }
