@@ -258,14 +258,13 @@ static int send4(struct paxos_socket *socket, struct paxos_peer_link *to,
 
 #if IS_ENABLED(CONFIG_IPV6)
 /*
- * IPv6 ends a cached route only if the table of that route changes. While the table of a VRF or of
- * a mark lacks a route, the lookup goes on in the main table, and that route would stay for
- * ever. So look such routes up again each second.
+ * IPv6 ends a cached route only if the table of that route changes. While the table that a rule
+ * selects lacks a route, the lookup goes on in the main table, and that route would stay for ever.
+ * A rule can match any packet, so look each route up again every second.
  */
-static void age_route6(const struct paxos_socket *socket, struct paxos_peer_link *to)
+static void age_route6(struct paxos_peer_link *to)
 {
-	if ((socket->dev[0] || READ_ONCE(to->marks.fwmark) || traffic_class(to)) &&
-	    time_after(jiffies, READ_ONCE(to->cache.reset_ts) + HZ))
+	if (time_after(jiffies, READ_ONCE(to->cache.reset_ts) + HZ))
 		dst_cache_reset(&to->cache);
 }
 
@@ -282,7 +281,7 @@ static struct dst_entry *route6(struct paxos_socket *socket, struct paxos_peer_l
 	struct in6_addr saddr;
 	struct dst_entry *dst;
 
-	age_route6(socket, to);
+	age_route6(to);
 	dst = dst_cache_get_ip6(&to->cache, &saddr);
 	if (dst)
 		return dst;
