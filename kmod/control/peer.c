@@ -697,6 +697,19 @@ void paxos_peer_detach(struct paxos_group *group)
 	release_socket(group->other_socket);
 }
 
+/* Call paxos_xmit_disown() for each member of a dead group, under the namespace's mutex. */
+void paxos_peer_disown(struct paxos_group *group)
+{
+	u8 node;
+
+	for (node = 1; node <= PAXOS_NODE_MAX; node++) {
+		struct paxos_peer_link *link = link_of(group, node);
+
+		if (link && atomic_read(link->backlog))
+			paxos_xmit_disown(group->socket, link);
+	}
+}
+
 /**
  * paxos_peer_forget - delete all members of a dead group
  * @group: the group; it has been dead for a grace period, so it sends nothing any more

@@ -24,6 +24,7 @@ void paxos_peer_update(struct work_struct *work);
 int paxos_peer_settle(struct paxos_group *group);
 void paxos_peer_relink(struct paxos_group *group);
 void paxos_peer_detach(struct paxos_group *group);
+void paxos_peer_disown(struct paxos_group *group);
 void paxos_peer_forget(struct paxos_group *group);
 
 #endif

@@ -5,13 +5,18 @@
  * the values to the others.
  *
  * A datagram can outlive its group and its namespace, for example while it waits for a neighbour's
- * address. The counts and this module's code must stay until the last one is released.
+ * address. The counts and this module's code must stay until the last one is released. Any user can
+ * keep a datagram in a queue for ever, so the module's exit must not wait for that. The backlog
+ * holds a reference to the module instead.
  */
 
+#include <linux/delay.h>
+#include <linux/module.h>
 #include <linux/rcupdate.h>
 #include <linux/skbuff.h>
 #include <linux/slab.h>
-#include <linux/wait.h>
+#include <net/neighbour.h>
+#include <net/net_namespace.h>
 #include <net/sock.h>
 
 #include "backlog.h"
@@ -19,9 +24,11 @@
 #define REAP_MS		20U
 #define REAP_MAX_MS	1000U
 
-/* Number of backlogs whose groups are gone. */
-static atomic_t orphans;
-static DECLARE_WAIT_QUEUE_HEAD(orphans_gone);
+/* By default, the kernel gives up on a neighbour after 3 s. */
+#define DRAIN_MS	4000U
+
+/* By default, the queue of a neighbour has room for a few hundred packets. */
+#define DISOWN_MAX	1024U
 
 static void release_datagram(struct sk_buff *skb)
 {
@@ -53,6 +60,26 @@ static bool is_empty(const struct paxos_backlog *backlog)
 	return true;
 }
 
+/*
+ * Stop counting the datagrams that wait for the address of a neighbour. If its host is down, they
+ * would keep the module for seconds. Context: bottom halves off.
+ */
+void paxos_backlog_disown(atomic_t *datagrams, struct neighbour *neighbour)
+{
+	unsigned int left = DISOWN_MAX;
+	struct sk_buff *skb;
+
+	write_lock(&neighbour->lock);
+	skb_queue_walk(&neighbour->arp_queue, skb) {
+		if (skb->destructor == release_datagram &&
+		    skb_shinfo(skb)->destructor_arg == datagrams)
+			skb_orphan(skb);
+		if (!--left)
+			break;
+	}
+	write_unlock(&neighbour->lock);
+}
+
 static void reap_backlog(struct work_struct *work)
 {
 	struct paxos_backlog *backlog = container_of(work, struct paxos_backlog, reap.work);
@@ -62,33 +89,64 @@ static void reap_backlog(struct work_struct *work)
 		schedule_delayed_work(&backlog->reap, msecs_to_jiffies(backlog->wait_ms));
 		return;
 	}
-	kfree(backlog);
-	if (atomic_dec_and_test(&orphans))
-		wake_up(&orphans_gone);
+	paxos_backlog_put(backlog);
+	module_put(THIS_MODULE);
 }
 
 struct paxos_backlog *paxos_backlog_alloc(void)
 {
-	return kzalloc(sizeof(struct paxos_backlog), GFP_KERNEL_ACCOUNT);
+	struct paxos_backlog *backlog = kzalloc(sizeof(*backlog), GFP_KERNEL_ACCOUNT);
+
+	if (!backlog)
+		return NULL;
+	refcount_set(&backlog->refs, 1);
+	INIT_DELAYED_WORK(&backlog->reap, reap_backlog);
+	return backlog;
 }
 
-/* Free a backlog, or NULL, now or when it is empty. Its group must be unable to send any more. */
-void paxos_backlog_free(struct paxos_backlog *backlog)
+/*
+ * Keep the backlog and the module until the last datagram is released. The group must be unable to
+ * send any more, and must still have its own reference to the module.
+ */
+void paxos_backlog_close(struct paxos_backlog *backlog)
 {
-	if (!backlog || is_empty(backlog)) {
-		kfree(backlog);
+	if (is_empty(backlog))
 		return;
-	}
-	atomic_inc(&orphans);
+	__module_get(THIS_MODULE);
+	refcount_inc(&backlog->refs);
 	backlog->wait_ms = REAP_MS;
-	INIT_DELAYED_WORK(&backlog->reap, reap_backlog);
 	schedule_delayed_work(&backlog->reap, msecs_to_jiffies(REAP_MS));
 }
 
-/* Wait until no datagram refers to this module. All groups must have been freed. */
+/*
+ * Wait for a limited time until a closed backlog of @net has released the module, because an rmmod
+ * may follow at once. Context: process.
+ */
+void paxos_backlog_drain(struct paxos_backlog *backlog, const struct net *net)
+{
+	const unsigned long end = jiffies + msecs_to_jiffies(DRAIN_MS);
+
+	/* A request that waits can hold up all of generic netlink, which no user may do. */
+	if (net->user_ns != &init_user_ns)
+		return;
+	while (!is_empty(backlog)) {
+		if (time_after(jiffies, end) || msleep_interruptible(REAP_MS))
+			return;
+	}
+	/* A run that saw the last datagram may be about to queue the work again. */
+	flush_work(&backlog->reap.work);
+	flush_delayed_work(&backlog->reap);
+}
+
+/* Drop a reference to a backlog, or do nothing for NULL. */
+void paxos_backlog_put(struct paxos_backlog *backlog)
+{
+	if (backlog && refcount_dec_and_test(&backlog->refs))
+		kfree(backlog);
+}
+
+/* A task may still be in the last instructions of release_datagram() or reap_backlog(). */
 void paxos_backlog_uninit(void)
 {
-	wait_event_idle(orphans_gone, !atomic_read(&orphans));
-	/* A task may have been preempted in the last instructions of release_datagram(). */
 	synchronize_rcu_tasks();
 }

@@ -148,7 +148,7 @@ static void group_free(struct paxos_group *group)
 	kvfree(group->core.log.dir);
 	pool_free(&group->pool);
 	paxos_stats_free(group->stats);
-	paxos_backlog_free(group->backlog);
+	paxos_backlog_put(group->backlog);
 	mem_cgroup_put(group->memcg);
 	kfree(group->key_file);
 	kfree(group->journal_file);

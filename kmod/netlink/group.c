@@ -11,6 +11,7 @@
 #include "control/peer.h"
 #include "control/submit.h"
 #include "family.h"
+#include "group/backlog.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "input/journal_work.h"
@@ -353,11 +354,14 @@ int paxos_nl_group_fast_doit(struct sk_buff *skb, struct genl_info *info)
 int paxos_nl_group_del_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = paxos_nl_group(info);
+	struct net *net = paxos_nl_home(skb)->net;
 	int error = paxos_group_del(group, info->extack);
 
-	if (!error)
-		paxos_notify_group_del(paxos_nl_home(skb)->net, group);
-	return error;
+	if (error)
+		return error;
+	paxos_notify_group_del(net, group);
+	paxos_backlog_drain(group->backlog, net);
+	return 0;
 }
 
 int paxos_nl_group_init_doit(struct sk_buff *skb, struct genl_info *info)

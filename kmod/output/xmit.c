@@ -374,19 +374,56 @@ int paxos_xmit_payload(struct paxos_socket *socket, struct paxos_peer_link *link
 	return send6(socket, link, p);
 }
 
+static struct dst_entry *route(struct paxos_socket *socket, struct paxos_peer_link *link)
+{
+	if (socket->addr.family == AF_INET)
+		return (struct dst_entry *)route4(socket, link);
+	return route6(socket, link);
+}
+
 /* Get the length of the longest datagram that fits the route to a node, 0 = there is no route. */
 u32 paxos_xmit_room(struct paxos_socket *socket, struct paxos_peer_link *link)
 {
 	const bool v4 = socket->addr.family == AF_INET;
-	struct dst_entry *dst;
+	struct dst_entry *dst = route(socket, link);
 	u32 room;
 
-	dst = v4 ? (struct dst_entry *)route4(socket, link) : route6(socket, link);
 	if (IS_ERR(dst))
 		return 0;
 	room = route_room(dst, v4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr));
 	dst_release(dst);
 	return room;
+}
+
+static struct neighbour *next_hop(struct paxos_socket *socket, struct paxos_peer_link *link)
+{
+	struct dst_entry *dst = route(socket, link);
+	struct neighbour *neighbour;
+
+	if (IS_ERR(dst))
+		return NULL;
+	if (socket->addr.family == AF_INET)
+		neighbour = dst_neigh_lookup(dst, &link->addr.v4);
+	else
+		neighbour = dst_neigh_lookup(dst, &link->addr.v6);
+	dst_release(dst);
+	return neighbour;
+}
+
+/* Call paxos_backlog_disown() for the next hop to a member. Context: process. */
+void paxos_xmit_disown(struct paxos_socket *socket, struct paxos_peer_link *link)
+{
+	struct neighbour *neighbour;
+
+	rcu_read_lock();
+	local_bh_disable();
+	neighbour = next_hop(socket, link);
+	if (neighbour) {
+		paxos_backlog_disown(link->backlog, neighbour);
+		neigh_release(neighbour);
+	}
+	local_bh_enable();
+	rcu_read_unlock();
 }
 
 /* Other CPUs may be sending through @link. The caller holds the namespace's mutex. */

@@ -39,6 +39,7 @@ static inline int paxos_xmit(struct paxos_socket *socket, struct paxos_peer_link
 }
 
 u32 paxos_xmit_room(struct paxos_socket *socket, struct paxos_peer_link *link);
+void paxos_xmit_disown(struct paxos_socket *socket, struct paxos_peer_link *link);
 void paxos_xmit_set_marks(struct paxos_peer_link *link, const struct paxos_marks *marks);
 void paxos_xmit_account(struct paxos_group *group, u8 type, u32 length, int err);
 enum paxos_counter paxos_xmit_error(int err);

@@ -141,7 +141,9 @@ IGNORE(paxos_thread_wake_after, struct paxos_thread *t, u64 ms)
 RETURN(false, bool, paxos_socket_put, struct paxos_socket *socket)
 IGNORE(paxos_socket_release, struct paxos_socket *socket)
 RETURN(0, int, paxos_receive_udp, struct sock *sk, struct sk_buff *skb)
-IGNORE(paxos_backlog_free, struct paxos_backlog *backlog)
+IGNORE(paxos_backlog_close, struct paxos_backlog *backlog)
+IGNORE(paxos_backlog_drain, struct paxos_backlog *backlog, const struct net *net)
+IGNORE(paxos_backlog_put, struct paxos_backlog *backlog)
 RETURN(false, bool, paxos_addr_equal, const struct paxos_addr *a, const struct paxos_addr *b)
 RETURN(0, int, paxos_addr_check, struct net *net, const struct paxos_addr *addr,
 	struct netlink_ext_ack *extack)
@@ -157,6 +159,7 @@ IGNORE(paxos_remote_want_liveness, struct paxos_group *group)
 IGNORE(paxos_remote_read_status, struct paxos_group *group, struct paxos_node_status *heard)
 RETURN(0, int, paxos_peer_settle, struct paxos_group *group)
 IGNORE(paxos_peer_detach, struct paxos_group *group)
+IGNORE(paxos_peer_disown, struct paxos_group *group)
 IGNORE(paxos_peer_forget, struct paxos_group *group)
 
 /* Each message here is linear, and has room for its value. */

@@ -102,7 +102,7 @@ static bool reload_unload(struct reload *r)
 			return !fail("cannot unload the module: %s", strerror(errno));
 		if (now_ms() >= end) {
 			check_channels(r);
-			return !fail("cannot unload the module: a channel, a group or a disk that hangs still uses it");
+			return !fail("cannot unload the module: a channel, a group, a queued packet or a disk that hangs still uses it");
 		}
 		host_pause(r, POLL_MS);
 	}
