@@ -138,6 +138,7 @@ paxos-kernel := \
 	kmod/netlink/submit.o \
 	kmod/output/coalesce.o \
 	kmod/output/complete.o \
+	kmod/output/decided.o \
 	kmod/output/disk.o \
 	kmod/output/nlmsg.o \
 	kmod/output/nlpages.o \

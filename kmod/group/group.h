@@ -68,6 +68,20 @@ struct paxos_journal_health {
 };
 
 /**
+ * struct paxos_unheard - decisions that wait for their event, see decided.c
+ * @active: the last such event has reached no socket, so further decisions are collected
+ * @from: first of the collected instances, 0 = none
+ * @upto: last of them
+ * @work: sends the event
+ */
+struct paxos_unheard {
+	bool active;
+	u64 from;
+	u64 upto;
+	struct delayed_work work;
+};
+
+/**
  * struct paxos_group - a group at this node
  * @id: the group's id on the wire
  * @name: the group's name on this host, padded with zeros, because it is a hash key
@@ -108,6 +122,7 @@ struct paxos_journal_health {
  *	order; taken with bottom halves off, and never under @lock
  * @watchers: channels that wait for the next change; guarded by @output_lock
  * @use_watchers: likewise, for those with PAXOS_CHANNEL_WATCH_USE
+ * @unheard: decisions that are not reported yet; guarded by @output_lock
  * @socket: socket that is bound to @local. Use it in an RCU read section or under the namespace's
  *	mutex. It stays valid for one grace period after the group becomes dead.
  * @other_socket: while this node moves to a new address, it receives at both the old and the new
@@ -167,6 +182,7 @@ struct paxos_group {
 	spinlock_t output_lock;	/* orders datagrams and events */
 	struct hlist_head watchers;
 	struct hlist_head use_watchers;
+	struct paxos_unheard unheard;
 	struct paxos_socket *socket;
 	struct paxos_socket *other_socket;
 	bool last;

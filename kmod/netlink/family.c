@@ -18,6 +18,7 @@
 #include "group/group.h"
 #include "group/pernet.h"
 #include "netlink_gen.h"
+#include "output/decided.h"
 #include "output/nlmsg.h"
 #include "run.h"
 
@@ -150,6 +151,9 @@ static int begin_request(const struct paxos_genl_ops *ops, struct sk_buff *skb,
 		paxos_group_put(group);
 		return paxos_nl_refuse(info->extack, -ENOMEDIUM, NULL, why);
 	}
+	/* The reply must not overtake an event. Other requests are open to all, and run no step. */
+	if (ops->flags & GENL_UNS_ADMIN_PERM)
+		paxos_decided_sync(group);
 	info->user_ptr[0] = group;
 	return 0;
 }

@@ -12,6 +12,7 @@
 #include <linux/paxos.h>
 
 #include "complete.h"
+#include "decided.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "group/slab.h"
@@ -188,6 +189,7 @@ static int report_send(struct paxos_group *group, struct report *report)
 {
 	struct sk_buff *skb = report->skb;
 
+	paxos_decided_flush(group);
 	report->skb = NULL;
 	genlmsg_end(skb, report->head);
 	return genlmsg_unicast(group->home->net, skb, (u32)report->owner);

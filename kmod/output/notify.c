@@ -16,6 +16,7 @@
 #include <linux/paxos.h>
 
 #include "complete.h"
+#include "decided.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "group/stats.h"
@@ -69,6 +70,7 @@ static void notify_group(struct paxos_group *group)
 void paxos_notify_group(struct paxos_group *group)
 {
 	spin_lock_bh(&group->output_lock);
+	paxos_decided_flush(group);
 	notify_group(group);
 	spin_unlock_bh(&group->output_lock);
 }
@@ -117,6 +119,7 @@ static void notify_member(struct paxos_group *group, u8 node)
 void paxos_notify_member(struct paxos_group *group, u8 node)
 {
 	spin_lock_bh(&group->output_lock);
+	paxos_decided_flush(group);
 	paxos_complete_watchers(group);
 	notify_member(group, node);
 	spin_unlock_bh(&group->output_lock);
@@ -136,6 +139,7 @@ void paxos_notify_member_del(struct paxos_group *group, u8 node)
 	void *head;
 
 	spin_lock_bh(&group->output_lock);
+	paxos_decided_flush(group);
 	paxos_complete_watchers(group);
 	spin_unlock_bh(&group->output_lock);
 	if (!has_listeners(net, PAXOS_NLGRP_EVENTS))
@@ -149,28 +153,12 @@ void paxos_notify_member_del(struct paxos_group *group, u8 node)
 	spin_unlock_bh(&group->output_lock);
 }
 
-static int put_decided(struct sk_buff *skb, const struct paxos_group *group,
-		       const struct paxos_note *note)
-{
-	if (paxos_nlmsg_put_instance(skb, group, PAXOS_A_ENTRY_INSTANCE, note->from))
-		return -EMSGSIZE;
-	return paxos_nlmsg_put_instance(skb, group, PAXOS_A_ENTRY_UPTO, note->upto);
-}
-
 static void notify_decided(struct paxos_group *group, const struct paxos_note *note)
 {
-	struct net *net = group->home->net;
-	struct sk_buff *skb;
-	void *head;
-
 	if (!hlist_empty(&group->watchers))
 		paxos_complete_news(&group->watchers);
-	if (!has_listeners(net, PAXOS_NLGRP_DECIDED))
-		return;
-	skb = paxos_nlmsg_new_event(PAXOS_CMD_DECIDED_NTF, PAXOS_NLMSG_EVENT_SIZE, group, &head);
-	if (skb)
-		send_multicast(net, PAXOS_NLGRP_DECIDED, skb, head,
-			       put_decided(skb, group, note));
+	if (has_listeners(group->home->net, PAXOS_NLGRP_DECIDED))
+		paxos_decided_report(group, note->from, note->upto);
 }
 
 static int put_alarm(struct sk_buff *skb, const struct paxos_group *group,
@@ -356,6 +344,8 @@ static void log_alarm(const struct paxos_group *group, const struct paxos_note *
 
 static int notify_one(struct paxos_group *group, const struct paxos_note *note)
 {
+	if (note->type != PAXOS_NOTE_DECIDED)
+		paxos_decided_flush(group);
 	switch (note->type) {
 	case PAXOS_NOTE_STATE:
 		notify_group(group);
@@ -390,6 +380,7 @@ static int notify_barrier(struct paxos_group *group, const struct paxos_barrier 
 	struct sk_buff *skb;
 	void *head;
 
+	paxos_decided_flush(group);
 	skb = paxos_nlmsg_new_event(PAXOS_CMD_BARRIER_NTF, PAXOS_NLMSG_EVENT_SIZE, group, &head);
 	if (!skb)
 		return -ENOMEM;

@@ -174,7 +174,7 @@ void *genlmsg_put(struct sk_buff *skb, u32 port, u32 sequence, const struct genl
 struct net *sock_net(const struct sock *sk);
 bool sock_is_admin(const struct sock *sk);
 bool genl_has_listeners(const struct genl_family *family, struct net *net, unsigned int group);
-void genl_multicast(struct net *net, struct sk_buff *skb, unsigned int group);
+int genl_multicast(struct net *net, struct sk_buff *skb, unsigned int group);
 int genlmsg_unicast(struct net *net, struct sk_buff *skb, u32 port);
 int genlmsg_reply(struct sk_buff *skb, struct genl_info *info);
 

@@ -151,7 +151,7 @@ bool genl_has_listeners(const struct genl_family *family, struct net *net, unsig
 	return false;
 }
 
-void genl_multicast(struct net *net, struct sk_buff *skb, unsigned int group)
+int genl_multicast(struct net *net, struct sk_buff *skb, unsigned int group)
 {
 	struct sk_buff *copy;
 	struct sock *sk;
@@ -163,6 +163,7 @@ void genl_multicast(struct net *net, struct sk_buff *skb, unsigned int group)
 		handle_send_event(sk, copy ? memcpy(copy, skb, sizeof(*skb) + skb->len) : NULL);
 	}
 	free(skb);
+	return 0;
 }
 
 static void request_free(struct request *r)

@@ -128,7 +128,9 @@ struct work_struct {
 	bool pending;
 };
 
-struct delayed_work {};
+struct delayed_work {
+	struct work_struct work;
+};
 
 #define INIT_WORK		NOTHING
 #define INIT_DELAYED_WORK	NOTHING
@@ -136,6 +138,7 @@ struct delayed_work {};
 #define destroy_workqueue	NOTHING
 #define queue_work(queue, work)	((work)->pending = true)
 #define queue_delayed_work	NOTHING
+#define schedule_delayed_work	NOTHING
 #define cancel_work_sync	NOTHING
 #define cancel_delayed_work_sync	NOTHING
 

@@ -8,10 +8,12 @@
  * events full: let the socket overflow, and read events after the standard input has ended.
  * events late: open a handle, and subscribe after the standard input has ended.
  * events keep GROUP: subscribe while an event is in the socket. That event must not be lost.
+ * events crowd COUNT: subscribe to decisions with COUNT sockets, and wait for a signal.
  */
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -83,6 +85,17 @@ static int keep_event(struct paxosnl *nl, const char *group)
 	return results != 1;
 }
 
+static int subscribe_crowd(long count)
+{
+	struct paxosnl *nl;
+
+	while (count--)
+		if (paxosnl_open(&nl) || paxosnl_subscribe(nl, PAXOS_MCGRP_DECIDED))
+			return 1;
+	puts("subscribed");
+	return pause();
+}
+
 int main(int argc, char **argv)
 {
 	struct paxosnl *nl;
@@ -93,6 +106,8 @@ int main(int argc, char **argv)
 	setlinebuf(stdout);
 	if (!strcmp(argv[1], "keep") && argc == 3)
 		rc = keep_event(nl, argv[2]);
+	else if (!strcmp(argv[1], "crowd") && argc == 3)
+		rc = subscribe_crowd(atol(argv[2]));
 	else if (!strcmp(argv[1], "full"))
 		rc = read_late(nl);
 	else if (!strcmp(argv[1], "late"))
