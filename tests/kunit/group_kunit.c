@@ -448,7 +448,8 @@ static void many_owners_are_found_in_few_steps(struct kunit *test)
 
 	/* Each socket registers twice with each group. */
 	for (i = 0; i < 4 * ports; i++)
-		KUNIT_EXPECT_EQ(test, paxos_owner_submits(group[i % 2], 1 + i / 2 % ports, NULL), 0);
+		KUNIT_EXPECT_EQ(test, paxos_owner_submits(group[i % 2], 1 + i / 2 % ports, NULL),
+				0);
 	KUNIT_EXPECT_LE(test, height_of(home->owners.rb_node), 2 * ilog2(2 * ports));
 	for (i = 1; i < ports; i++)
 		paxos_owner_gone(home, i);
@@ -514,7 +515,8 @@ static struct paxos_group *begin_full_group(struct kunit *test, u32 number)
 	for (node = 2; node <= PAXOS_NODE_MAX; node++) {
 		struct paxos_addr to = addr(0x7f000000 + node, PORT + number);
 
-		KUNIT_ASSERT_EQ(test, paxos_peer_add(group, node, PAXOS_ROLE_LEARNER, &to, NULL), 0);
+		KUNIT_ASSERT_EQ(test, paxos_peer_add(group, node, PAXOS_ROLE_LEARNER, &to, NULL),
+				0);
 	}
 	return group;
 }
