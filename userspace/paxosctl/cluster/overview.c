@@ -227,7 +227,7 @@ static const char *explain_silence(int error)
 	case ECONNREFUSED:
 		return "the group or the service is stopped, or its TCP port is closed";
 	case ECONNRESET:
-		return "the service refuses this host's address, key or setting \"encrypt\"";
+		return "the service refuses this host: its node has no usable journal, or the address, key or setting \"encrypt\" differs";
 	case ENXIO:
 		return "another node has that address";
 	case EPERM:
