@@ -1791,6 +1791,37 @@ static void damaged_copy_frees_nothing_if_the_ring_has_room(struct kunit *test)
 		expect_value(b, s, true, (u8)s);
 }
 
+/* The read error is transient, so the start finds no damage, and resumes the copy. */
+static void ring_does_not_grow_while_a_batch_names_a_dropped_copy(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_damage damage;
+	u64 s;
+
+	while (b->j.ring.tail.place < b->j.ring.blocks)
+		write_once(b, 0);
+	for (s = 1; s <= 20; s++)
+		put(b, s, 0, (u8)s, PAXOS_VALUE_MAX);
+	write_all(b);
+	damage = (struct paxos_damage){ .batch = b->j.ring.tail.number };
+	KUNIT_EXPECT_TRUE(test, paxos_journal_repair(&b->j, &damage));
+	write_once(b, 0);
+	damage.batch = b->j.copy.from.number;
+	KUNIT_EXPECT_TRUE(test, paxos_journal_repair(&b->j, &damage));
+	b->disk.blocks += MORE;
+	b->j.wanted = b->j.ring.blocks + MORE;
+	do
+		write_once(b, 0);
+	while (b->j.supers);
+	KUNIT_ASSERT_EQ(test, b->j.copy.from.number, 0);
+	restart(b);
+	while (b->j.copy.from.number || b->j.supers)
+		write_once(b, 0);
+	expect_whole(b);
+	for (s = 1; s <= 20; s++)
+		expect_value(b, s, true, (u8)s);
+}
+
 static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(promises_votes_and_values_survive_a_crash),
 	KUNIT_CASE(promise_after_a_saved_vote_survives),
@@ -1877,6 +1908,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(scrub_that_races_with_writes_repairs_nothing),
 	KUNIT_CASE(damage_in_a_running_copy_causes_another_after_it),
 	KUNIT_CASE(damaged_copy_frees_nothing_if_the_ring_has_room),
+	KUNIT_CASE(ring_does_not_grow_while_a_batch_names_a_dropped_copy),
 	{}
 };
 

@@ -177,7 +177,7 @@ void paxos_journal_free(struct paxos_journal *j)
 /*
  * P33a: batches that do not wrap around lie at the same blocks in a longer ring. So only the
  * superblocks change, and after a crash either of them describes all batches. A copy of the log
- * must have ended, because the batches store its place.
+ * must have ended, because the batches store its place. They still do after drop_damaged_copy().
  */
 static void grow_ring(struct paxos_journal *j)
 {
@@ -185,7 +185,8 @@ static void grow_ring(struct paxos_journal *j)
 	u64 turns;
 	u8 i;
 
-	if (j->grow_to <= ring->blocks || j->copy.from.number || is_wrapped(ring))
+	if (j->grow_to <= ring->blocks || j->copy.from.number || paxos_journal_is_damaged(j) ||
+	    is_wrapped(ring))
 		return;
 	turns = ring->tail.place - ring->tail.place % ring->blocks;
 	ring->tail.place -= turns;
