@@ -270,9 +270,10 @@ static bool find_batch(struct paxos_group *group, const struct paxos_channel_rea
 
 /*
  * Copy the batch, except for the bytes of long values. Returns false after a bad address. No
- * function may be called while user memory is open.
+ * function may be called while user memory is open. __flatten would not do, because it is turned
+ * off under KASAN.
  */
-__flatten
+__attribute__((__flatten__))
 static bool copy_short(const struct batch *b, u8 __user *to)
 {
 	/* With an index, UBSAN would call out while user memory is open. */
