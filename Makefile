@@ -144,7 +144,8 @@ kunit:
 	@$(call ktap,scripts/kunit $(T))
 
 #: make kunit-lockdep
-#:                like kunit-qemu, but compile a kernel with lockdep and fault injection first
+#:                compile a kernel with sanitizers and fault injection, and run the suites that
+#:                need a kernel in it; T=paxos runs all
 .PHONY: kunit-lockdep
 kunit-lockdep:
 	@$(call ticking_ktap,scripts/kunit --lockdep $(T))
@@ -223,7 +224,7 @@ fuzz:
 #: make selftest  test whole clusters in QEMU, on the stock kernels; T=PREFIX selects some,
 #:                T='NAME$' one, RUNS=check those of make check, RUNS=rest the others; SEED=1
 #:                determines each run on one CPU; CPUS=2 runs them on two CPUs; CASE=REGEX selects
-#:                cases, and KERNELS=6.12 kernels
+#:                cases, and KERNELS=6.12 kernels; KERNELS=lockdep runs them under KASAN
 .PHONY: selftest
 selftest:
 	@$(call ktap,tests/selftests/run $(value T))
@@ -310,7 +311,8 @@ lintian:
 
 #: make mutants   put bugs into copies of the core, and check that the tests find each bug;
 #:                T="PREFIX ..." selects some bugs, T=FILE.patch tests the bug in that file,
-#:                CONTROL=no skips the tests of the unchanged tree
+#:                PIECE=NAME runs a piece of "tests/mutants/run --list", and CONTROL=no skips the
+#:                tests of the unchanged tree
 .PHONY: mutants
 mutants:
 	@$(call ktap,tests/mutants/run $(T))
