@@ -44,6 +44,12 @@ const char *paxos_addr_text(const struct paxos_addr *addr, char text[PAXOS_ADDR_
 	return text;
 }
 
+/* Until its first address creates the local table, the kernel calls each address a broadcast. */
+static bool lacks_ipv4(struct net *net)
+{
+	return inet_addr_type(net, htonl(INADDR_LOOPBACK)) == RTN_BROADCAST;
+}
+
 /**
  * paxos_addr_check - check that an address can belong to one node
  * @net: the network namespace; its interfaces determine which addresses are broadcast addresses
@@ -63,6 +69,8 @@ int paxos_addr_check(struct net *net, const struct paxos_addr *addr,
 	} else if (addr->family == AF_INET) {
 		if (ipv4_is_zeronet(addr->v4))
 			why = "a wildcard address is not allowed: name one address";
+		else if (lacks_ipv4(net))
+			why = "this network namespace has no IPv4 address: set an interface up";
 		else if (ipv4_is_multicast(addr->v4) ||
 			 inet_addr_type(net, addr->v4) == RTN_BROADCAST)
 			why = "a multicast or broadcast address is not allowed: name one node";
