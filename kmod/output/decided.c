@@ -3,8 +3,8 @@
  * The event that reports decisions. Netlink knows only whether the host has listeners, and a
  * multicast walks the listeners of all namespaces. Any user can open thousands of them.
  *
- * So after an event has reached nobody, a group collects its decisions, and a worker reports them
- * together. A socket may subscribe meanwhile, of which netlink does not tell the module. To keep
+ * So after an event has reached no socket, a group collects its decisions, and a worker reports
+ * them together. A socket may subscribe meanwhile, and netlink does not tell the module. To keep
  * the order of what that socket gets, the decisions are sent before each other event of the group.
  */
 

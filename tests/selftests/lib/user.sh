@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# What an ordinary user does in namespaces of that user. Source lib.sh first.
+# Runs programs as an ordinary user in new namespaces. Source lib.sh first.
 
 # shellcheck disable=SC2034,SC2154	# the tests and lib.sh share these variables
 as_user=(setpriv --reuid 1000 --regid 1000 --clear-groups unshare -Urn)

@@ -217,6 +217,9 @@ static bool print_findings(struct ctl *ctl, const struct overview *o, bool fault
 	return found;
 }
 
+#define REFUSED_TEXT \
+	"the service refuses this host: its node has no usable journal, or the address, key or setting \"encrypt\" differs"
+
 static const char *explain_silence(int error)
 {
 	switch (-error) {
@@ -227,7 +230,7 @@ static const char *explain_silence(int error)
 	case ECONNREFUSED:
 		return "the group or the service is stopped, or its TCP port is closed";
 	case ECONNRESET:
-		return "the service refuses this host: its node has no usable journal, or the address, key or setting \"encrypt\" differs";
+		return REFUSED_TEXT;
 	case ENXIO:
 		return "another node has that address";
 	case EPERM:
