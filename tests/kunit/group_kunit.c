@@ -530,6 +530,8 @@ static void want_liveness(struct paxos_group *group)
 {
 	rcu_read_lock();
 	spin_lock_bh(&group->lock);
+	/* This is how long the request lasts. A slow guest must not outlast it. */
+	group->core.config.timeout_max = 60000;
 	group->core.now = paxos_timer_now();
 	paxos_remote_want_liveness(group);
 	spin_unlock_bh(&group->lock);
@@ -579,8 +581,6 @@ static void liveness_is_repeated_without_a_new_request(struct kunit *test)
 {
 	struct paxos_group *group = begin_full_group(test, 0);
 
-	/* This is how long the request lasts. */
-	group->core.config.timeout_max = 60000;
 	want_liveness(group);
 	KUNIT_EXPECT_TRUE(test, wait_for_liveness(group, 0));
 	KUNIT_EXPECT_TRUE(test, wait_for_liveness(group,
