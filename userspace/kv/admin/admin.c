@@ -157,7 +157,7 @@ void import_begin_file(struct import *i, const struct endpoint *to, int64_t last
 static void send_leases(struct import *i)
 {
 	Kv__Import step = KV__IMPORT__INIT;
-	struct Kv__Grant *list[STEP_LEASES];
+	Kv__Grant *list[STEP_LEASES];
 
 	step.step = KV__IMPORT__STEP__ADD;
 	for (step.leases = list; step.n_leases < i->n_grants; step.n_leases++)
@@ -170,7 +170,7 @@ static void send_leases(struct import *i)
 
 void import_add_lease(struct import *i, int64_t id, int64_t ttl)
 {
-	struct Kv__Grant *g = &i->grants[i->n_grants++];
+	Kv__Grant *g = &i->grants[i->n_grants++];
 
 	kv__grant__init(g);
 	g->id = id;

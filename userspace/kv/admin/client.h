@@ -43,7 +43,7 @@ struct import {
 	bool logins;			/* the source has them on */
 	Kv__Grant grants[STEP_LEASES];	/* the leases that are not sent yet */
 	size_t n_grants;
-	struct Kv__KeyValue *kvs[STEP_KEYS];	/* likewise the keys, which lie in @arena */
+	Kv__KeyValue *kvs[STEP_KEYS];	/* likewise the keys, which lie in @arena */
 	size_t n_kvs, bytes;
 	struct arena arena;
 };

@@ -38,8 +38,8 @@ struct guarded {
 	Kv__Txn txn;
 	Kv__Compare compare;
 	Kv__Op ops[2];
-	struct Kv__Compare *compares[1];
-	struct Kv__Op *branches[2];
+	Kv__Compare *compares[1];
+	Kv__Op *branches[2];
 };
 
 /* Claims whose keys could not be deleted yet. */

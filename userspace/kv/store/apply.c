@@ -47,7 +47,7 @@ static void pass_recovery(struct store *s, uint64_t recovery, struct bytes first
 		s->hooks->jumped();
 }
 
-static bool has_put(struct Kv__Op *const *ops, size_t count)
+static bool has_put(Kv__Op *const *ops, size_t count)
 {
 	while (count--)
 		if (ops[count]->is_case == KV__OP__IS_REQUEST_PUT)

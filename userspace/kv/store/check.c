@@ -36,7 +36,7 @@ static enum error check_delete(const Kv__Delete *d)
 	return d->key.len ? ERR_NONE : ERR_NO_KEY;
 }
 
-static enum error check_level(const struct Kv__Txn *t, size_t allowed);
+static enum error check_level(const Kv__Txn *t, size_t allowed);
 
 static enum error check_op(const Kv__Op *op, size_t allowed)
 {

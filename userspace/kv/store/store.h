@@ -176,7 +176,7 @@ struct store {
 	struct buffer scratch;
 	struct alarm alarms[ALARMS_MAX];	/* sorted */
 	size_t n_alarms;
-	struct Kv__Server *servers[NODES_MAX + 1];
+	Kv__Server *servers[NODES_MAX + 1];
 	struct logins logins;
 
 	LIST_HEAD(, pieces) pieces;
