@@ -188,7 +188,8 @@ stories:
 	@$(call ktap,WRITE=$(WRITE) scripts/stories)
 
 #: make latency   judge the latency of fixed scenes and of SEEDS=1000 random ones from FROM=1 on,
-#:                in the simulator; T=REGEX selects fixed scenes; SET="loss=0" replaces settings
+#:                in the simulator; T=REGEX selects fixed scenes, with SEEDS=20 each;
+#:                SET="loss=0" replaces settings
 .PHONY: latency
 latency:
 	@$(call ktap,FROM=$(FROM) SEEDS=$(SEEDS) T='$(T)' SET="$(SET)" scripts/latency)
