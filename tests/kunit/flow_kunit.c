@@ -447,6 +447,23 @@ static void host_queue_holds_values_back(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, send_step(node), 10);
 }
 
+static void voter_that_is_behind_gets_more_of_the_host_queue(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	struct paxos_core *core = &node->core;
+	u32 queued[PAXOS_NODE_MAX] = { [2] = 10 };
+
+	node->queued = queued;
+	queued[1] = send_step(node);
+	core->grant.ballot = 1;
+	paxos_core_peer(core, 2)->stream.next = 1;
+	paxos_core_peer(core, 3)->stream.next = 1;
+	KUNIT_EXPECT_EQ(test, send_step(node), 0);
+	paxos_core_peer(core, 2)->stream.next = 0;
+	KUNIT_EXPECT_EQ(test, send_step(node), 15 - queued[1]);
+	core->grant.ballot = 0;
+}
+
 static void standing_host_queue_lowers_the_limit(struct kunit *test)
 {
 	struct cluster_node *node = new_fast_sender(test);
@@ -796,6 +813,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(silent_member_gets_the_smallest_window_ever_less_often),
 	KUNIT_CASE(idle_flow_forgets_a_large_window),
 	KUNIT_CASE(host_queue_holds_values_back),
+	KUNIT_CASE(voter_that_is_behind_gets_more_of_the_host_queue),
 	KUNIT_CASE(standing_host_queue_lowers_the_limit),
 	KUNIT_CASE(flow_takes_a_share_only_beside_other_traffic),
 	KUNIT_CASE(long_value_leaves_in_portions),

@@ -137,7 +137,7 @@ static void measure_flow(struct paxos_core *core, unsigned int i)
 		f->pacer.credit = PAXOS_FLOW_INITIAL;
 	f->host.binds = false;
 	if (core->flows.queued && !f->timeouts) {
-		const int local = paxos_host_queue_room(core, f, queued);
+		const int local = paxos_host_queue_room(core, &core->peer[i], queued);
 
 		f->host.binds = local < room;
 		room = min(room, local);

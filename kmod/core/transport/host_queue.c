@@ -25,13 +25,36 @@ enum { DRAIN, MEASURE, TRY, PERIODS = 16 };
 /* A shorter wait is what a flow needs to keep the link busy from one tick to the next. */
 #define WAIT_MIN_MS	3
 
+static bool is_behind(const struct paxos_core *core, const struct paxos_peer *peer)
+{
+	return core->grant.ballot && peer->role == PAXOS_ROLE_VOTER &&
+	       peer->stream.next <= core->log.prefix;
+}
+
+/*
+ * Flows that fill one link get unequal shares by chance, and the faster ones make the quorum. The
+ * other voters would fall further and further behind, and their programs with them. So such a voter
+ * may keep half as much again in the queue as any voter that keeps up. O(voters)
+ */
+static u32 catch_up_limit(const struct paxos_core *core)
+{
+	u32 most = 0;
+	u64 nodes;
+
+	for (nodes = paxos_core_others(core); nodes; nodes &= nodes - 1)
+		if (!is_behind(core, &core->peer[__ffs64(nodes)]))
+			most = max(most, READ_ONCE(core->flows.queued[__ffs64(nodes)]));
+	return most + most / 2;
+}
+
 /*
  * Get the room in this host's queue. Nothing tells the core when a datagram leaves that queue, so
  * the queue must last from one step to the next. The limit rises if the queue ran empty while the
  * limit held values back, and falls by the part of the queue that did not drain for a whole round.
  */
-int paxos_host_queue_room(const struct paxos_core *core, struct paxos_flow *f, u32 queued)
+int paxos_host_queue_room(const struct paxos_core *core, struct paxos_peer *peer, u32 queued)
 {
+	struct paxos_flow *f = &peer->flow;
 	struct paxos_host_queue *q = &f->host;
 	u32 limit;
 
@@ -46,6 +69,8 @@ int paxos_host_queue_room(const struct paxos_core *core, struct paxos_flow *f, u
 		q->lowest_at = (u32)core->now;
 	}
 	limit = max(q->limit, paxos_share(core, f));
+	if (queued && is_behind(core, peer))
+		limit = max(limit, catch_up_limit(core));
 	return (int)(limit - min(queued, limit)) * PAXOS_FLOW_DATAGRAM;
 }
 

@@ -18,7 +18,7 @@ static inline u32 paxos_share(const struct paxos_core *core, const struct paxos_
 	return f->share.limit;
 }
 
-int paxos_host_queue_room(const struct paxos_core *core, struct paxos_flow *f, u32 queued);
+int paxos_host_queue_room(const struct paxos_core *core, struct paxos_peer *peer, u32 queued);
 void paxos_share_watch(const struct paxos_core *core, struct paxos_flow *f, u32 queued);
 
 #endif
