@@ -29,6 +29,7 @@
 #define NODES	3
 #define ENTRIES	20000
 #define TTL	1000
+#define LOG_SIZE	(1 << 30)
 
 /**
  * struct node - a node and its programs
@@ -80,7 +81,7 @@ struct paxosnl_channel {
 
 static char root[32] = "/tmp/log_test.XXXXXX";
 static struct paxosnl_entry entries[ENTRIES];
-static uint64_t decided, trim, locked, closed, dumped;
+static uint64_t decided, trim, locked, closed, dumped, log_used;
 static int64_t ms;
 static int refusal;
 static uint8_t identity, policy;
@@ -212,7 +213,7 @@ int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosn
 		.has_incarnation = true, .incarnation = { identity, incarnation }, .boot = boot,
 		.prefix = prefix, .trim = trim,
 		.locked = MIN(locked, prefix), .closed = MIN(closed, prefix),
-		.log_size = 1 << 30, .trim_policy = policy,
+		.log_size = LOG_SIZE, .log_used = log_used, .trim_policy = policy,
 	};
 	return 0;
 }
@@ -306,7 +307,7 @@ static void channel_status(struct paxosnl_channel *ch, struct paxos_channel_stat
 	*s = (struct paxos_channel_status){
 		.state = s->state | PAXOS_CHANNEL_JOINED, .node = 1, .prefix = prefix, .trim = trim,
 		.locked = MIN(locked, prefix), .closed = MIN(closed, prefix),
-		.log_size = 1 << 30, .trim_policy = policy,
+		.log_size = LOG_SIZE, .log_used = log_used, .trim_policy = policy,
 		.barrier = ch->reached, .barrier_instance = ch->point,
 	};
 }
@@ -476,6 +477,7 @@ static void begin(void)
 	locked = 0;
 	closed = 0;
 	dumped = 0;
+	log_used = 0;
 	ms = 0;
 	refusal = 0;
 	repeats = false;
@@ -624,6 +626,31 @@ static void value_that_the_kernel_never_took_is_refused(void)
 	pass(TTL, 2, 0);
 	refusal = 0;
 	check(!paxosnl_log_flush(at(1)) && n_receipts == 1 && !receipts[0].status);
+}
+
+/* Get how many of 100 values of 32 KiB the kernel gets while none is decided. */
+static size_t backlog_with_room(uint64_t room)
+{
+	static const char value[32768];
+	size_t i, taken;
+
+	begin();
+	log_used = LOG_SIZE - room;
+	nodes[0].cut = true;
+	for (i = 0; i < 100; i++)
+		check(!paxosnl_log_submit(at(0), NULL, value, sizeof(value), NULL, NULL));
+	pass(10, 1, 0);
+	taken = at(0)->values.channel->count;
+	nodes[0].cut = false;
+	check(!paxosnl_log_flush(at(0)) && decided == 100);
+	return taken;
+}
+
+static void backlog_does_not_fill_the_log(void)
+{
+	check(backlog_with_room(LOG_SIZE) == 100);
+	check(backlog_with_room(2 << 20) == 64);
+	check(backlog_with_room(0) == 16);
 }
 
 static void value_of_a_closed_session_is_refused(void)
@@ -2278,6 +2305,7 @@ static void run_all(void)
 	run(trimmed_value_before_a_later_one_resolves_as_applied);
 	run(topic_longer_than_its_entry_is_skipped);
 	run(value_that_the_kernel_never_took_is_refused);
+	run(backlog_does_not_fill_the_log);
 	run(value_of_a_closed_session_is_refused);
 	run(wrong_use_fails_without_an_effect);
 	run(sync_waits_for_the_leader_and_for_the_application);

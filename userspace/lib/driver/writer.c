@@ -22,6 +22,7 @@
 #include "writer.h"
 
 #define WRITER_PAUSE	2000	/* microseconds until the next attempt if the kernel has no room */
+#define WRITER_CREDIT	(512U << 10)	/* bytes that may be submitted without a look at the log */
 
 #define WRITER_SEE_HEALTH	"\"paxosctl group health\" on each node says what the trim waits for"
 
@@ -60,6 +61,7 @@ static int writer_request_failed(struct writer *w, int error)
 void writer_init(struct writer *w, struct paxosnl *nl, const char *group, uint32_t timeout)
 {
 	*w = (struct writer){ nl, group, timeout, -1, .batch = WRITER_BATCH };
+	w->credit = WRITER_CREDIT;
 }
 
 /*
@@ -262,18 +264,50 @@ static int writer_renew(struct writer *w)
 	return w->submitter && w->session.client == client ? 0 : writer_resume(w);
 }
 
+/*
+ * Values that wait in the kernel take the log's memory. If they filled it, all programs of the
+ * group would have to wait for a trim. So keep no more in flight than the log has free.
+ */
+static uint32_t writer_credit(struct writer *w)
+{
+	struct paxosnl_group group;
+	uint64_t room, in_flight = 0;
+	unsigned int i;
+
+	if (watch_group(w->nl, w->group, &group))
+		return WRITER_CREDIT;
+	room = MAX(group.log_size - MIN(group.log_used, group.log_size), WRITER_CREDIT);
+	for (i = 0; i < w->numbered; i++)
+		in_flight += writer_at(w, i)->length;
+	return (uint32_t)MIN(room - MIN(in_flight, room), WRITER_CREDIT);
+}
+
+/* Give the next value a sequence. Returns false if it has to wait for a result. */
+static bool writer_number(struct writer *w)
+{
+	const uint32_t length = writer_at(w, w->numbered)->length;
+	uint64_t sequence;
+
+	if (length > w->credit)
+		w->credit = writer_credit(w);
+	if (length > w->credit || paxosnl_submitter_add(w->submitter, &sequence))
+		return false;
+	w->credit -= length;
+	w->numbered++;
+	return true;
+}
+
 /* Give each new value a sequence, and open the channel. */
 static void writer_prepare(struct writer *w)
 {
 	const unsigned int before = w->numbered;
-	uint64_t sequence;
 	int rc;
 
 	w->paused = !w->numbered && (w->held || writer_awaits_snapshot(w));
 	if (w->paused || (!w->numbered && writer_renew(w)))
 		return;
-	while (w->numbered < w->count && !paxosnl_submitter_add(w->submitter, &sequence))
-		w->numbered++;
+	while (w->numbered < w->count && writer_number(w))
+		continue;
 	if (w->before && w->numbered > before && w->before(w->data)) {
 		writer_stop(w, -ECANCELED, false, "the program has cancelled it");
 		return;

@@ -54,6 +54,7 @@ struct writer_value {
  * @first: index of the oldest value in @values
  * @count: number of values in @values
  * @numbered: how many of these values have been given a sequence
+ * @credit: bytes of further values that may get a sequence before the writer looks at the log's use
  * @taken: highest sequence of a value that the kernel has queued, or may have queued
  * @batch: maximum number of values in the next call on @channel; the writer lowers this limit
  *	when the kernel refuses a call that has several values
@@ -86,6 +87,7 @@ struct writer {
 	unsigned int first;
 	unsigned int count;
 	unsigned int numbered;
+	uint32_t credit;
 	uint64_t taken;
 	size_t batch;
 	bool due;
