@@ -59,6 +59,7 @@ paxos-core := \
 	kmod/core/request/question.o \
 	kmod/core/request/tally.o \
 	kmod/core/request/transmit.o \
+	kmod/core/state/admission.o \
 	kmod/core/state/divergence.o \
 	kmod/core/state/index.o \
 	kmod/core/state/log.o \

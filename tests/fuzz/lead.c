@@ -200,7 +200,9 @@ static void take_barriers(const struct cluster *c, const struct host *host,
 
 void lead_take(struct cluster *c, struct host *host, struct paxos_outbox *ob)
 {
-	fuzz_check(host->core.submissions.count <= host->core.log.window);
+	const uint32_t window = host->core.log.window;
+
+	fuzz_check(host->core.submissions.count <= window + window / PAXOS_SUBMISSION_EXCESS);
 	fuzz_check(host->core.barriers.count <= PAXOS_BARRIERS_MAX);
 	/* P39: a node switches to a leader with a lower ballot only after a long silence. */
 	fuzz_check(host->core.leader.last_ballot >= host->before.followed ||

@@ -8,10 +8,20 @@
 /* One step drops at most this many submissions of a program that has ended. P34 */
 #define PAXOS_DROP_MAX	4096
 
+/* Programs with few submissions may exceed the node's limits by 1/PAXOS_SUBMISSION_EXCESS. P36 */
+#define PAXOS_SUBMISSION_EXCESS	8
+
 /*
- * Get the bytes that further submissions may take; one request may go beyond them. A follower
- * stores each value a second time when it votes. If its submissions filled the log, it could not
- * learn of their decision, and would keep them for ever. So they get a quarter.
+ * A follower stores each value a second time when it votes. If its submissions filled the log, it
+ * could not learn of their decision, and would keep them for ever. So they get a quarter.
+ */
+static inline u64 paxos_submission_share(const struct paxos_core *core)
+{
+	return READ_ONCE(core->log.pool->limit) / 4;
+}
+
+/*
+ * Get the bytes that further submissions may take; one request may go beyond them.
  *
  * Context: any; without the group's lock, the result is only a hint.
  */
@@ -21,12 +31,13 @@ static inline u64 paxos_submission_room(const struct paxos_core *core)
 
 	if (READ_ONCE(core->grant.ballot))
 		return U64_MAX;
-	share = READ_ONCE(core->log.pool->limit) / 4;
+	share = paxos_submission_share(core);
 	memory = READ_ONCE(core->submissions.memory);
 	return share - min(share, memory);
 }
 
 void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev);
+void paxos_submission_admit(struct paxos_core *core);
 bool paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outbox *ob);
 void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_submission_drop_relayed(struct paxos_core *core);

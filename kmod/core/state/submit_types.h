@@ -21,6 +21,7 @@
 /**
  * struct paxos_submission - a value that waits to be decided
  * @next: next submission in &paxos_outbox.done
+ * @other_end: if it is the first or the last parked submission of its owner: the other one
  * @lower: subtree of &struct paxos_index with lower ids
  * @higher: subtree with higher ids
  * @older: the submission before it
@@ -34,16 +35,21 @@
  * @instance: instance where the value was decided, 0 = unknown
  * @taken_ns: &paxos_core.now_ns when the core took the value
  * @sent_ns: time when its last bytes were last sent; valid if @sent is set
+ * @cost: what it counts for in &struct paxos_admission, 0 = it is relayed
  * @offset: bytes that have left in the present transmission, 0 between two transmissions
  * @sent: the whole value was sent under @number
  * @repaired: the last transmission was due to @lost
  * @lost: the leader has reported @number as missing, and the value has yet to be repeated
+ * @parked: it waits in &struct paxos_admission, and not in the queue
  *
  * For a value of a local program, the caller of paxos_step() allocates the submission. For a value
  * that this node relays, the core takes the memory from the pool.
  */
 struct paxos_submission {
-	struct paxos_submission *next;
+	union {
+		struct paxos_submission *next;
+		struct paxos_submission *other_end;
+	};
 	struct paxos_submission *lower;
 	struct paxos_submission *higher;
 	struct paxos_submission *older;
@@ -55,10 +61,46 @@ struct paxos_submission {
 	u64 instance;
 	u64 taken_ns;
 	u64 sent_ns;
+	u32 cost;
 	u32 offset;
 	bool sent;
 	bool repaired;
 	bool lost;
+	bool parked;
+};
+
+/**
+ * struct paxos_admission_sample - a measurement of what the group has in flight
+ * @timed: the submission whose decision ends it, NULL = no measurement is under way
+ * @begun_ns: time when @timed was admitted
+ * @decided: cost of all values that have been decided since then, whoever submitted them
+ * @admitted: &paxos_admission.admitted at that time
+ * @ended: @timed is decided, and the budget has yet to be adapted
+ */
+struct paxos_admission_sample {
+	const struct paxos_submission *timed;
+	u64 begun_ns;
+	u64 decided;
+	u32 admitted;
+	bool ended;
+};
+
+/**
+ * struct paxos_admission - keeps a bulk writer's backlog out of the queue, see admission.c
+ * @first: the parked submission whose turn it is
+ * @last: the last parked submission
+ * @spent: cost that the owner of @first has admitted in this turn
+ * @admitted: cost of the submissions in the queue, in bytes
+ * @budget: no parked value is admitted while @admitted is this high, 0 = there was no sample yet
+ * @sample: the measurement for the next @budget
+ */
+struct paxos_admission {
+	struct paxos_submission *first;
+	struct paxos_submission *last;
+	u32 spent;
+	u32 admitted;
+	u32 budget;
+	struct paxos_admission_sample sample;
 };
 
 /**
@@ -71,7 +113,8 @@ struct paxos_index {
 
 /**
  * struct paxos_submissions - the queue of submissions, and how they are sent to the leader
- * @index: all submissions of the queue
+ * @index: all submissions, also the parked ones
+ * @admission: the parked submissions; @count and @memory include them
  * @oldest: first of the queue
  * @youngest: last of the queue
  * @next_to_send: first submission that was not sent, NULL = all were sent
@@ -112,6 +155,7 @@ struct paxos_index {
  */
 struct paxos_submissions {
 	struct paxos_index index;
+	struct paxos_admission admission;
 	struct paxos_submission *oldest;
 	struct paxos_submission *youngest;
 	struct paxos_submission *next_to_send;

@@ -7,6 +7,9 @@
 #include "retry.h"
 #include "state/submission.h"
 
+/* Covers a round trip that is too short to measure in ms, and the hosts' own work. */
+#define PIPELINE_SLACK_US	500
+
 /* The journal has reached @record. The time includes the wait for the journal's thread. */
 void paxos_flush_measure(struct paxos_core *core, u64 record)
 {
@@ -68,6 +71,53 @@ u32 paxos_quorum_us(const struct paxos_core *core, u32 size)
 u32 paxos_votes_us(const struct paxos_core *core, u32 size)
 {
 	return fastest_quorum_us(core, size, true);
+}
+
+/* Get the round trip to @node without queues, in microseconds. */
+static u32 trip_us(const struct paxos_core *core, u8 node)
+{
+	return node == core->config.node ? 0 : 1000U * core->peer[node - 1].flow.rtt.min;
+}
+
+static u32 unloaded_vote_us(const struct paxos_core *core, u8 node)
+{
+	const u32 flush_us = node == core->config.node ? 0 : core->peer[node - 1].flush_us;
+
+	return trip_us(core, node) + (flush_us ?: paxos_flush_us(core));
+}
+
+/* Get the longest round trip to the voters that form the fastest phase 2 quorum. O(voters^2) */
+static u32 quorum_trip_us(const struct paxos_core *core)
+{
+	u64 voters = core->membership.options.voters & paxos_core_self(core), nodes, others;
+	u32 longest = 0;
+
+	for (nodes = paxos_core_others(core); nodes; nodes &= nodes - 1)
+		if (will_answer(core, &core->peer[__ffs64(nodes)]))
+			voters |= BIT_ULL(__ffs64(nodes));
+	for (nodes = voters; nodes; nodes &= nodes - 1) {
+		const u8 node = (u8)(__ffs64(nodes) + 1);
+		const u32 us = unloaded_vote_us(core, node);
+		u32 faster = 0;
+
+		for (others = voters; others; others &= others - 1)
+			faster += unloaded_vote_us(core, (u8)(__ffs64(others) + 1)) < us;
+		if (faster < core->membership.options.quorum.phase_2)
+			longest = max(longest, trip_us(core, node));
+	}
+	return longest;
+}
+
+/*
+ * Get the time that a submitted value spends on links without queues, with a margin by which the
+ * throughput can grow. A follower takes its own paths to the voters for those of the leader.
+ */
+u32 paxos_pipeline_us(const struct paxos_core *core)
+{
+	const u8 route = paxos_submission_route(&core->submissions);
+	const u32 forward = route ? trip_us(core, route) : 0;
+
+	return forward + max(forward, quorum_trip_us(core)) * 3 / 2 + PIPELINE_SLACK_US;
 }
 
 /* The timer has expired, so wait twice as long. Perhaps the path has changed: measure it again. */

@@ -35,6 +35,7 @@ static inline u32 paxos_flush_us(const struct paxos_core *core)
 void paxos_flush_measure(struct paxos_core *core, u64 record);
 u32 paxos_quorum_us(const struct paxos_core *core, u32 size);
 u32 paxos_votes_us(const struct paxos_core *core, u32 size);
+u32 paxos_pipeline_us(const struct paxos_core *core);
 void paxos_retry_back_off(struct paxos_core *core, struct paxos_retry *r);
 void paxos_retry_submissions(struct paxos_core *core);
 

@@ -175,4 +175,11 @@ static inline bool paxos_pool_is_nearly_full(const struct paxos_pool *pool)
 	return pool->used > pool->limit - pool->limit / 8;
 }
 
+/* Get the number of pages that are free, or that the owner may still add. */
+static inline u64 paxos_pool_pages_left(const struct paxos_pool *pool)
+{
+	return pool->n_free[PAXOS_CHUNK_PAGE] +
+	       (pool->limit - min(pool->given, pool->limit)) / PAXOS_CHUNK_PAGE_SIZE;
+}
+
 #endif

@@ -12,7 +12,19 @@
  * value.
  */
 #include "check.h"
+#include "state/admission.h"
 #include "types/ballot.h"
+
+/* P45: only a decision or a drop admits parked values, so the queue must have one to wait for. */
+static void check_admission(struct sim *sim, const struct sim_node *node)
+{
+	const struct paxos_submissions *all = &node->core.submissions;
+
+	if (all->admission.first && all->admission.admitted < paxos_admission_budget(&node->core))
+		sim_fail(sim, "single: node %u parks a value while its budget has room", node->id);
+	if (!all->oldest && (all->admission.admitted || all->admission.sample.timed))
+		sim_fail(sim, "single: node %u counts admitted values in an empty queue", node->id);
+}
 
 /*
  * A relay can lose values. So if this node uses a relay, go through the values that wait at the
@@ -28,6 +40,7 @@ static void state(struct sim *sim, struct sim_node *node)
 {
 	const struct paxos_submission *s;
 
+	check_admission(sim, node);
 	if (!node->core.submissions.relay)
 		return;
 	for (s = node->core.submissions.oldest; s; s = s->younger)
