@@ -50,7 +50,7 @@ static uint64_t most_open(const struct sim *sim)
 bool bulk_proposed(const struct sim *sim, uint64_t id, uint64_t sequence)
 {
 	if (is_timed(sim))
-		return steady_proposed(sim, id, sequence);
+		return steady_proposed(sim, id, sequence) || flood_proposed(id, sequence);
 	if (scene_proposed(sim, id, sequence))
 		return true;
 	return id == CLIENT && sequence && sequence <= sim->bulk.submitted + BATCH;

@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "latency/latency.h"
 #include "sim.h"
 
 #define VALUE_TIMEOUT	20000000	/* microseconds until a client gives up on a value */
@@ -33,6 +34,8 @@ uint32_t client_value(const struct sim *sim, uint64_t client, uint64_t sequence,
 		length = longer[rng_below(&rng, ARRAY_SIZE(longer))];
 	if (client >= SIM_SUBMITTERS && sim->plan.length)
 		length = (uint32_t)sim->plan.length;
+	if (is_timed(sim) && flood_owns(client))
+		length = (uint32_t)sim->plan.bulk_length;
 	length = min_t(uint32_t, length, sim->plan.bytes);
 	length = story_length(sim, client, sequence, length);
 	if (!bytes)

@@ -103,7 +103,7 @@ static uint64_t duration(struct sim_disk *d)
 	if (disk_strikes(d, KNOB_stall, &rng))
 		return rng_between(&rng, 100000, 10000000);
 	if (is_timed(d->sim))
-		return hosts_flush_time(d->sim, d->node->id, &rng);
+		return hosts_flush_time(d->sim, d->node->id, (uint64_t)d->write.n * BLOCK, &rng);
 	return 1 + rng_below(&rng, mean) + rng_below(&rng, mean);
 }
 

@@ -144,7 +144,13 @@ struct story;
 	X(rot, 0, 1000, FAULT, 1, 60, "blocks of a running disk go bad, per mille of ticks") \
 	X(misdirect, 0, 1000, FAULT, 1, 10, "disk writes that hit other blocks, per mille") \
 	X(scrub, 0, 1000, FAULT, 1, 100, "the nodes scrub their journals, per mille of ticks") \
-	X(forget, 0, 1, FIXED, 0, 0, "1: disks lose flushed writes; fits other knobs to that")
+	X(forget, 0, 1, FIXED, 0, 0, "1: disks lose flushed writes; fits other knobs to that") \
+	X(bulk, 0, 255, FIXED, 0, 0, "latency: bit N: the host at seat N has bulk writers") \
+	X(bulk_programs, 1, 16, FIXED, 1, 0, "latency: bulk writers on each such host") \
+	X(bulk_open, 1, 1024, FIXED, 256, 0, "latency: values that each keeps in flight") \
+	X(bulk_length, 1, 32768, FIXED, 32000, 0, "latency: bytes of each of these values") \
+	X(disk_rate, 0, 100000, FIXED, 0, 0, "latency: MB/s that a disk writes; 0: no limit") \
+	X(unfair, 0, 1, FIXED, 0, 0, "latency: 1: nodes admit all values at once")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {

@@ -74,6 +74,7 @@ uint32_t submitter_submit(struct sim *sim, uint8_t at, uint64_t id, uint64_t seq
 	if (!ev.submit.count)
 		return 0;
 	n = ev.submit.count;
+	flood_before_submit(sim, node);
 	node_step(sim, node, &ev);
 	if (!ev.error) {
 		sim_note(sim, "client %llu at node %u submits values %llu to %llu",

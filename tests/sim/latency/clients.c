@@ -19,10 +19,9 @@
 #define PATIENCE	60000000	/* us in which some measured request must end */
 #define WARM_TRIPS	10		/* the warm-up lasts for so many floors of a write, */
 #define WARM_REQUESTS	30		/* and for so many requests */
+#define WARM_TRIPS_BULK	30		/* bulk writers need so many floors for their slow start */
 #define BEFORE_EVENT	50000		/* us between the warm-up and the event */
 #define BACKLOG		8192		/* open requests of one program */
-
-enum turn { TURN_BEGIN, TURN_DUE, TURN_RETRY, TURN_EVENT, TURN_REVERT };
 
 struct request {
 	uint64_t due;
@@ -123,11 +122,13 @@ static void begin_load(struct sim *sim)
 	if (!plan->event && plan->writer != ANY_SEAT && listener < seats_up(plan))
 		load.listener = node_at_seat(sim, listener);
 	load.warm_at = sim->now + SETTLE;
-	load.warm_at += WARM_TRIPS * (uint64_t)formula_floor(plan, MEASURE_WRITE);
+	load.warm_at += (plan->bulk ? WARM_TRIPS_BULK : WARM_TRIPS) *
+			(uint64_t)formula_floor(plan, MEASURE_WRITE);
 	for (i = 0; i < max(plan->open, 1); i++) {
 		plan_request(sim, MEASURE_WRITE, SETTLE);
 		plan_request(sim, MEASURE_READ, SETTLE);
 	}
+	flood_begin(sim, SETTLE);
 }
 
 /* Get a node that is up for the whole scene. */
@@ -151,6 +152,14 @@ static void trim_logs(struct sim *sim)
 	for (node = sim->node; trim.trim.to > last && node < sim->node + sim->n_nodes; node++)
 		if (node->up)
 			node_step(sim, node, &trim);
+}
+
+void steady_make_room(struct sim *sim)
+{
+	const struct paxos_pool *pool = &survivor(sim)->pool;
+
+	if (pool->used > pool->limit / 2)
+		trim_logs(sim);
 }
 
 static bool begin_read(struct sim *sim, uint8_t node, uint64_t sequence)
@@ -232,7 +241,6 @@ static void begin_measurement(struct sim *sim)
 
 static void add_request(struct sim *sim, enum measure what, uint8_t node)
 {
-	const struct paxos_pool *pool = &survivor(sim)->pool;
 	const bool warm = ++load.begun > WARM_REQUESTS && sim->now >= load.warm_at;
 	struct program *p = &load.program[what][node - 1];
 	struct request *r = request_of(what, node, ++p->due);
@@ -241,8 +249,8 @@ static void add_request(struct sim *sim, enum measure what, uint8_t node)
 		return sim_fail(sim, "the group does not keep up");
 	if (warm && !load.recovered_at)
 		end_warm_up(sim);
-	else if (pool->used > pool->limit / 2)
-		trim_logs(sim);
+	else
+		steady_make_room(sim);
 	*r = (struct request){ .due = sim->now, .decided = load.decided };
 	r->disturbed = warm && sim->now < load.recovered_at;
 	r->measured = warm && !r->disturbed && load.measured < sim->plan.requests;
@@ -269,6 +277,8 @@ void steady_timer(struct sim *sim, const struct sim_event *event)
 		begin_event(sim);
 	else if (event->starts == TURN_REVERT)
 		event_revert(sim);
+	else if (event->starts == TURN_FLOOD)
+		flood_turn(sim, event->to);
 	else
 		hand_in(sim, event->from, event->to);
 }
@@ -313,7 +323,9 @@ static void end_request(struct sim *sim, enum measure what, uint8_t node, uint64
 
 void steady_written(struct sim *sim, const struct sim_node *node, const struct paxos_submission *s)
 {
-	if (s->value->kind != PAXOS_KIND_MEMBERSHIP)
+	if (flood_owns(s->owner))
+		flood_written(sim, s);
+	else if (s->value->kind != PAXOS_KIND_MEMBERSHIP)
 		end_request(sim, MEASURE_WRITE, node->id, s->value->id.sequence, s->instance);
 }
 

@@ -8,6 +8,10 @@
  * At half of a path's capacity, 99 % of the requests leave an M/D/1 queue within about four service
  * times, and half of them within one. The factors are twice that, because a loss halves the window.
  *
+ * Bulk writers add one term to the median, and twice that term to the p99, however many they are:
+ *
+ *	backlog = the time in which the group decides 640 KiB + 2 round trips
+ *
  * An event adds a pause, in which no request may end:
  *
  *	worst    <= pause + slow start + the limit for the slowest steady request
@@ -29,6 +33,8 @@
 #define HEARTBEAT	10000	/* us, as in node.c */
 #define TIMEOUT		51250	/* us for which a leader may be silent */
 #define FIRST_WINDOW	4	/* datagrams with which a flow begins, at least */
+#define BACKLOG		655360	/* bytes of bulk writers for which a request may wait */
+#define LEAST_LENGTH	512	/* a shorter value of a bulk writer counts as so many bytes */
 #define FILL_ROUNDS	8	/* in which no-ops fill the window before a change takes effect */
 
 double formula_datagrams(uint64_t length)
@@ -181,6 +187,16 @@ double formula_limit(const struct sim_plan *plan, enum measure what, bool tail, 
 double formula_slowest(const struct sim_plan *plan, enum measure what, uint32_t count)
 {
 	return limit_of_share(plan, what, 0, count);
+}
+
+/* Get what bulk writers may add to the limits, while the group decides @rate of their values. */
+double formula_backlog(const struct sim_plan *plan, double rate, bool tail)
+{
+	const double values = BACKLOG / fmax((double)plan->bulk_length, LEAST_LENGTH);
+
+	if (!plan->bulk)
+		return 0;
+	return (tail ? 2 : 1) * (1e6 * values / rate + 2 * round_trip(plan));
 }
 
 /* May the event bring another leader? A stall may, if lost heartbeats prolong it enough. */

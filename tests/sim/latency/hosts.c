@@ -20,15 +20,17 @@ uint64_t hosts_tick_time(struct sim *sim, struct sim_node *node, uint64_t deadli
 	return 1000 * ms + min(other, SLACK);
 }
 
-uint64_t hosts_flush_time(const struct sim *sim, uint8_t node, struct rng *rng)
+uint64_t hosts_flush_time(const struct sim *sim, uint8_t node, uint64_t bytes, struct rng *rng)
 {
 	const struct sim_plan *plan = &sim->plan;
 	const bool odd = plan->odd_disk && sim->bulk.leader &&
 			 node == node_at_seat(sim, plan->odd_seat);
 	const uint64_t mean = odd ? plan->odd_disk : plan->disk;
 	const uint64_t spread = mean * plan->uneven / 100;
+	const uint64_t transfer = plan->disk_rate ? bytes / plan->disk_rate : 0;
 
-	return event_disk_stall(sim, node) + rng_between(rng, mean - spread, mean + spread);
+	return event_disk_stall(sim, node) + transfer +
+	       rng_between(rng, mean - spread, mean + spread);
 }
 
 /*

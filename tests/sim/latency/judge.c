@@ -3,6 +3,7 @@
  * Runs scenes of latency, and prints a line for each. A scene fails if a median or a p99 exceeds
  * the limit of formula.c or a target from the knobs, or if links without loss carry many repeats.
  * With an event, its slowest request is judged too, both during the event and after it.
+ * Bulk writers must keep most of the rate that they have alone and without admission control.
  */
 #include <inttypes.h>
 #include <math.h>
@@ -11,6 +12,7 @@
 #include "latency.h"
 
 #define MOST_REPEATS	1.0	/* percent of the datagrams */
+#define LEAST_BULK	0.85	/* of that rate */
 #define SLOWEST		10	/* requests of each kind that a trace names */
 #define FAR		1000	/* us of delay from which a scene counts as far */
 
@@ -72,13 +74,30 @@ static struct sim_plan plan_after(const struct sim *sim)
 	return plan;
 }
 
+/* Get the values of bulk writers that the group has decided in a second. */
+static double bulk_rate(const struct latency_result *result)
+{
+	return 1e6 * (double)result->flooded / (double)max(result->ended - result->begun, 1);
+}
+
+static void free_scene(struct sim *sim)
+{
+	enum measure what;
+
+	for (what = 0; what < MEASURES; what++)
+		free(sim->latency->sample[what]);
+	free(sim->latency);
+	free(sim);
+}
+
 static void judge_quantile(const struct sim *sim, const struct sim_plan *plan, enum measure what,
 			   bool tail, struct verdict *v)
 {
 	const uint32_t count = sim->latency->count[what];
 	const double took = (double)sim->latency->sample[what][count / (tail ? 100 : 2)].took;
 	const uint64_t target = tail ? plan->p99 : plan->median;
-	double limit = formula_limit(plan, what, tail, count);
+	double limit = formula_limit(plan, what, tail, count) +
+		       formula_backlog(plan, bulk_rate(sim->latency), tail);
 
 	if (target && what == plan->aim)
 		limit = fmin(limit, (double)target);
@@ -117,6 +136,46 @@ static void judge_rate(const struct sim *sim, struct verdict *v)
 		blame(v, "rate", "");
 }
 
+/*
+ * Get the rate of the bulk writers without admission control, in a run that is @times as long.
+ * Reads at the leader take the place of the other requests.
+ */
+static double reference_rate(const struct sim *sim, uint64_t times)
+{
+	struct sim_order order = *sim->order;
+	struct sim *alone;
+	double rate;
+
+	order.value[KNOB_unfair] = 1;
+	order.value[KNOB_reads] += order.value[KNOB_writes];
+	order.value[KNOB_writes] = 0;
+	order.value[KNOB_reader] = 0;
+	order.value[KNOB_requests] *= times;
+	alone = sim_run(&order, SIM_TRACE_NONE, NULL);
+	rate = alone->failed ? INFINITY : bulk_rate(alone->latency);
+	free_scene(alone);
+	return rate;
+}
+
+static void judge_bulk(const struct sim *sim, struct verdict *v)
+{
+	const double megabytes = (double)sim->plan.bulk_length / 1e6;
+	const double rate = bulk_rate(sim->latency);
+	double reference;
+
+	printf(" | bulk %.2f MB/s", rate * megabytes);
+	/* Under loss, the rate of so short a run is a matter of luck. */
+	if (sim->plan.loss)
+		return;
+	reference = reference_rate(sim, 1);
+	/* A long queue is decided in lumps, so a short run may exceed what the disks sustain. */
+	if (rate < LEAST_BULK * reference)
+		reference = reference_rate(sim, 10);
+	printf(" of %.2f", reference * megabytes);
+	if (rate < LEAST_BULK * reference)
+		blame(v, "bulk-rate", "");
+}
+
 static void judge_datagrams(const struct sim *sim, struct verdict *v)
 {
 	const struct latency_result *result = sim->latency;
@@ -133,7 +192,8 @@ static void judge_datagrams(const struct sim *sim, struct verdict *v)
 		repeats += result->repeats[type];
 	}
 	printf(", repeats %.1f %%", 100 * repeats / sent);
-	if (!sim->plan.loss && 100 * repeats > MOST_REPEATS * sent)
+	/* A leader whose window is full refuses values, which then come again. */
+	if (!sim->plan.loss && !sim->plan.bulk && 100 * repeats > MOST_REPEATS * sent)
 		blame(v, "repeats", "");
 }
 
@@ -157,14 +217,16 @@ static void judge_figures(const struct sim *sim, struct verdict *v)
 		blame(v, names[sim->plan.aim], "-missing");
 	if (sim->plan.open || sim->plan.least)
 		judge_rate(sim, v);
+	if (plan.bulk)
+		judge_bulk(sim, v);
 	judge_datagrams(sim, v);
 }
 
 static void print_kind(const struct sim_plan *plan)
 {
 	printf("[%s, %s, ", plan->delay < FAR ? "near" : "far", plan->loss ? "loss" : "no loss");
-	if (plan->event) {
-		printf("%s]", event_name(plan));
+	if (plan->event || plan->bulk) {
+		printf("%s]", plan->bulk ? "bulk writers" : event_name(plan));
 		return;
 	}
 	if (plan->writes)
@@ -199,10 +261,7 @@ static bool judge_scene(const struct sim_order *order, enum sim_trace trace)
 	}
 	printf("%s%s\n", v.text[0] ? " -- FAILED" : "", v.text);
 	fflush(stdout);
-	for (what = 0; what < MEASURES; what++)
-		free(result->sample[what]);
-	free(result);
-	free(sim);
+	free_scene(sim);
 	return !v.text[0];
 }
 

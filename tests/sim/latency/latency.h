@@ -10,6 +10,8 @@
 
 #define ANY_SEAT	SIM_NODES	/* each request begins at a random host */
 
+#define FLOOD_PROGRAMS	16		/* bulk writers on one host, at most */
+
 #define AWAY		200000		/* us between the death of a follower and its return */
 
 /* The values of the knob "event". */
@@ -22,6 +24,9 @@ enum event {
 	EVENT_HOST_STALLS,
 	EVENT_DISK_STALLS,
 };
+
+/* The reasons for an event SIM_STEADY. */
+enum turn { TURN_BEGIN, TURN_DUE, TURN_RETRY, TURN_EVENT, TURN_REVERT, TURN_FLOOD };
 
 enum measure {
 	MEASURE_WRITE,		/* until the writer's node reports the instance */
@@ -45,6 +50,7 @@ struct sample {
  * @leader: seat of the leader after the event
  * @begun: time when the first measured request was due, 0 = not yet
  * @ended: time when the last one ended
+ * @flooded: values of bulk writers that have ended since @begun
  * @sent: datagrams to hosts that are up, by type
  * @repeats: those of them that only a loss would justify
  */
@@ -55,6 +61,7 @@ struct latency_result {
 	uint64_t leader;
 	uint64_t begun;
 	uint64_t ended;
+	uint64_t flooded;
 	uint32_t sent[PAXOS_WIRE_LIVENESS + 1];
 	uint32_t repeats[PAXOS_WIRE_LIVENESS + 1];
 };
@@ -85,7 +92,16 @@ void steady_timer(struct sim *sim, const struct sim_event *event);
 void steady_written(struct sim *sim, const struct sim_node *node, const struct paxos_submission *s);
 void steady_read(struct sim *sim, const struct sim_node *node, const struct paxos_barrier *b);
 bool steady_proposed(const struct sim *sim, uint64_t id, uint64_t sequence);
+void steady_make_room(struct sim *sim);
 bool steady_watch(struct sim *sim);
+
+/* flood.c */
+void flood_begin(struct sim *sim, uint64_t after);
+bool flood_owns(uint64_t client);
+bool flood_proposed(uint64_t client, uint64_t sequence);
+void flood_turn(struct sim *sim, uint8_t index);
+void flood_written(struct sim *sim, const struct paxos_submission *s);
+void flood_before_submit(const struct sim *sim, struct sim_node *node);
 
 /* events.c */
 const char *event_name(const struct sim_plan *plan);
@@ -98,7 +114,7 @@ uint64_t event_leader_seat(struct sim *sim);
 
 /* hosts.c */
 uint64_t hosts_tick_time(struct sim *sim, struct sim_node *node, uint64_t deadline);
-uint64_t hosts_flush_time(const struct sim *sim, uint8_t node, struct rng *rng);
+uint64_t hosts_flush_time(const struct sim *sim, uint8_t node, uint64_t bytes, struct rng *rng);
 bool hosts_lose(struct sim *sim, uint8_t from, uint8_t to, struct rng *rng);
 
 /* repeats.c */
@@ -111,6 +127,7 @@ double formula_window(uint64_t loss);
 double formula_floor(const struct sim_plan *plan, enum measure what);
 double formula_limit(const struct sim_plan *plan, enum measure what, bool tail, uint32_t count);
 double formula_slowest(const struct sim_plan *plan, enum measure what, uint32_t count);
+double formula_backlog(const struct sim_plan *plan, double rate, bool tail);
 bool formula_elects(const struct sim_plan *plan);
 double formula_worst(const struct sim_plan *plan);
 double formula_recovery(const struct sim_plan *plan);

@@ -7,6 +7,7 @@
 
 #define MOST_RATE	5000	/* requests a second */
 #define BUDGET		20000	/* datagrams of a scene, roughly */
+#define BULK_SCENES	50	/* per mille of the random scenes have bulk writers */
 #define LEAST_REQUESTS	200
 #define MOST_REQUESTS	2000
 
@@ -20,6 +21,8 @@ static const struct setting {
 	{ KNOB_odd_disk, 0 }, { KNOB_odd_seat, 0 }, { KNOB_length, 64 }, { KNOB_writes, 0 },
 	{ KNOB_writer, 1 }, { KNOB_reads, 0 }, { KNOB_reader, 1 }, { KNOB_open, 0 },
 	{ KNOB_requests, 4000 }, { KNOB_event, 0 }, { KNOB_victim, 0 }, { KNOB_freeze, 0 },
+	{ KNOB_bulk, 0 }, { KNOB_bulk_programs, 1 }, { KNOB_bulk_open, 256 },
+	{ KNOB_bulk_length, 32000 }, { KNOB_disk_rate, 0 }, { KNOB_rate, 0 },
 };
 
 /* A group as "cluster join" makes it. All knobs that this file does not name are 0. */
@@ -51,6 +54,40 @@ static uint64_t pick(struct sim_order *order, enum sim_knob knob, uint32_t perce
 	if (!rng_chance(&rng, 10 * percent))
 		return prefer(order, knob, otherwise);
 	return prefer(order, knob, (uint64_t)lround(draw_scale(&rng, low, high)));
+}
+
+/*
+ * Bulk writers fill any capacity, so the disks of such a scene are slow enough to bound its cost.
+ * Its other clients send a few short requests in the time of a write.
+ */
+static void draw_bulk(struct sim_order *order)
+{
+	struct rng rng = rng_named(order->seed, STREAM_PLAN, "bulk");
+	const bool several = rng_chance(&rng, 300);
+	const uint64_t seats = several ? rng_between(&rng, 1, 7) : rng_between(&rng, 1, 2);
+	double disk, delay;
+	uint64_t rate;
+
+	if (!prefer(order, KNOB_bulk, rng_chance(&rng, BULK_SCENES) ? seats : 0))
+		return;
+	disk = (double)pick(order, KNOB_disk, 100, 1000, 40000, 0);
+	delay = (double)pick(order, KNOB_delay, 50, 50, fmin(disk, 25000), 50);
+	rate = (uint64_t)(3e6 / (disk + 2 * delay));
+	pick(order, KNOB_disk_rate, 50, 50, 500, 0);
+	pick(order, KNOB_rate, 20, 1000, 10000, 0);
+	pick(order, KNOB_loss, 25, 1, 5, 0);
+	pick(order, KNOB_odd_disk, 30, disk, 40000, 0);
+	pick(order, KNOB_bulk_length, 60, 64, 32768, 32000);
+	pick(order, KNOB_bulk_open, 50, 32, 1024, 256);
+	pick(order, KNOB_bulk_programs, 20, 2, 4, 1);
+	prefer(order, KNOB_down, 0);
+	prefer(order, KNOB_event, 0);
+	prefer(order, KNOB_length, 64);
+	prefer(order, KNOB_writes, rate);
+	prefer(order, KNOB_reads, rng_chance(&rng, 300) ? rate : 0);
+	prefer(order, KNOB_requests, LEAST_REQUESTS);
+	prefer(order, KNOB_local, 1);
+	prefer(order, KNOB_log_size, 1 << 26);
 }
 
 static void draw_event(struct sim_order *order)
@@ -137,6 +174,8 @@ static const char *find_mistake(const struct sim_plan *plan)
 		return "a victim that is up";
 	if (event_kills(plan) && (plan->writer == plan->victim || plan->reader == plan->victim))
 		return "its writer and its reader at hosts that do not die";
+	if (plan->bulk >> seats_up(plan) || (plan->bulk && plan->event))
+		return "its bulk writers at hosts that are up, and no event beside them";
 	return NULL;
 }
 
@@ -149,11 +188,14 @@ bool settings_draw(struct sim_order *order, struct sim_plan *plan)
 	order->load = LOAD_LATENCY;
 	for (i = 0; order->value[KNOB_plain] && i < ARRAY_SIZE(plain); i++)
 		prefer(order, plain[i].knob, plain[i].value);
+	draw_bulk(order);
 	for (i = 0; i < ARRAY_SIZE(joined); i++)
 		prefer(order, joined[i].knob, joined[i].value);
 	draw_event(order);
 	draw_hosts(order);
 	draw_clients(order);
+	for (i = 0; i < ARRAY_SIZE(plain); i++)
+		prefer(order, plain[i].knob, plain[i].value);
 	for (i = 0; i < SIM_KNOB_COUNT; i++)
 		prefer(order, (enum sim_knob)i, 0);
 	if (!plan_draw(plan, order))
