@@ -64,7 +64,8 @@ static int enter(struct paxosnl_channel *ch, uint32_t n)
 	const int rc = paxosnl_channel_enter(ch, &e);
 	uint32_t i;
 
-	if (rc == -EAGAIN && n) {
+	/* A full log is a reason to wait for the trim, as it is for the library's writers. */
+	if ((rc == -EAGAIN || rc == -ENOSPC) && n) {
 		refused++;
 		return submitted > decided ? enter(ch, 0) : usleep(1000);
 	}
