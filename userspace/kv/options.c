@@ -34,7 +34,7 @@ static const char usage[] =
 	"  --cert FILE --key FILE       for https; renewed files are taken at once\n"
 	"  --ca FILE                    clients of https need a certificate of this authority\n"
 	"  --insecure                   let in other hosts without https, or while logins are off\n"
-	"  --max-connections N          default 1024\n"
+	"  --max-connections N          default 8192\n"
 	"  --progress-interval SECONDS  for watches with progress_notify; default 600\n"
 	"  --token-idle SECONDS         for which a login lasts after its last use; default 3600\n"
 	"  --token-ttl SECONDS          for which a login lasts, whether it is used or not\n"
@@ -276,8 +276,10 @@ static void parse_server(struct options *o, const char *const *given)
 	if (!given[O_TOKEN_TTL] && !given[O_TOKEN_IDLE])
 		o->server.token_idle = TOKEN_IDLE;
 	o->insecure = given[O_INSECURE];
-	o->connections = (unsigned int)number_of("--max-connections",
-						 given[O_CONNECTIONS] ? : "1024", 1, 65536, false);
+	o->connections = SEATS_DEFAULT;
+	if (given[O_CONNECTIONS])
+		o->connections = (unsigned int)number_of("--max-connections", given[O_CONNECTIONS],
+							 1, 65536, false);
 	o->server.progress_interval = interval_of(given[O_PROGRESS] ? : "600");
 }
 

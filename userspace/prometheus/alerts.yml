@@ -156,7 +156,7 @@ groups:
         annotations:
           summary: "The scrub of {{ $labels.group }} does not complete: run paxosctl group scrub."
 
-      # These two need the metrics of paxos-kv.
+      # These need the metrics of paxos-kv.
       - alert: PaxosKvReplicasDiffer
         expr: paxos_kv_replicas_differing > 0
         labels: {severity: critical}
@@ -168,3 +168,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The store of {{ $labels.instance }} was damaged: its disk is probably failing."
+
+      - alert: PaxosKvRefusesClients
+        expr: >-
+          sum without (reason)
+          (increase(paxos_kv_refusals_total{reason=~"connections|evicted"}[5m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is at its connection limit: raise --max-connections."

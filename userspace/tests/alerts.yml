@@ -248,3 +248,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosKvStoreDamaged"}', value: 2}
           - {labels: '{alertname="PaxosKvReplicasDiffer"}', value: 1}
+
+  - name: one server is at its limit of connections, and another refuses a wrong password
+    interval: 1m
+    input_series:
+      - {series: 'paxos_kv_refusals_total{instance="a",reason="connections"}', values: 0+0x4 9+9x5}
+      - {series: 'paxos_kv_refusals_total{instance="a",reason="evicted"}', values: 0+0x4 1+1x5}
+      - {series: 'paxos_kv_refusals_total{instance="b",reason="password"}', values: 0+1x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="PaxosKvRefusesClients"}', value: 1}

@@ -17,6 +17,9 @@
 #define HTTP2_PREFACE	"PRI "
 #define INPUT_MAX	(64 * KIB)	/* of a connection in one turn */
 #define RECORD_EXTRA	22		/* bytes that TLS adds to a record, at least */
+#define BACKLOG		(128 * KIB)
+#define BACKLOG_TIGHT	(8 * KIB)
+#define OUTPUT_EASY	(64 * MIB)	/* with more in all connections, each gets BACKLOG_TIGHT */
 
 struct listener {
 	struct source source;
@@ -26,6 +29,7 @@ struct listener {
 };
 
 static bool is_ready;
+static size_t all_output;
 static SLIST_HEAD(, listener) listeners;
 static LIST_HEAD(, conn) conns;
 static TAILQ_HEAD(, conn) dirty = TAILQ_HEAD_INITIALIZER(dirty);
@@ -35,6 +39,28 @@ void conn_touch(struct conn *c)
 	if (!c->dirty)
 		TAILQ_INSERT_TAIL(&dirty, c, dirty_link);
 	c->dirty = true;
+}
+
+size_t conn_backlog(void)
+{
+	return all_output < OUTPUT_EASY ? BACKLOG : BACKLOG_TIGHT;
+}
+
+static void recount(struct conn *c)
+{
+	all_output -= c->charged;
+	c->charged = c->plain.consumed + c->plain.room + c->wire.consumed + c->wire.room;
+	all_output += c->charged;
+}
+
+/* An empty buffer keeps its memory, which adds up over thousands of idle connections. */
+static void free_empty_buffers(struct conn *c)
+{
+	if (!c->plain.length)
+		buffer_free(&c->plain);
+	if (!c->wire.length)
+		buffer_free(&c->wire);
+	recount(c);
 }
 
 static bool conn_input(struct conn *c, struct bytes b)
@@ -162,6 +188,7 @@ static void conn_close(struct conn *c)
 	buffer_free(&c->first);
 	buffer_free(&c->plain);
 	buffer_free(&c->wire);
+	recount(c);
 	free(c);
 }
 
@@ -195,7 +222,7 @@ unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bo
 	set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
 	set_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, DEAD_TIME);
 	/* A short answer cannot overtake the bytes that wait in the socket. */
-	set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, 2 * CONN_BACKLOG);
+	set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, 2 * BACKLOG);
 	if (fd < 0 || bind(fd, address->ai_addr, address->ai_addrlen) || listen(fd, SOMAXCONN) ||
 	    getsockname(fd, (struct sockaddr *)&bound, &length))
 		die(EXIT_FAILED, "cannot listen on %s: %m", u->text);
@@ -250,6 +277,9 @@ void conns_flush(void)
 			conn_close(c);
 			continue;
 		}
+		recount(c);
+		if (all_output >= OUTPUT_EASY)
+			free_empty_buffers(c);
 		if (c->ending && !c->deadline)
 			c->deadline = clock_now() + GREETING_TIME;
 		loop_watch(&c->source, input_events(c) | (more ? EPOLLOUT : 0));
@@ -292,6 +322,8 @@ void conns_tick(uint64_t now)
 	for (l = SLIST_FIRST(&listeners); l; l = SLIST_NEXT(l, link))
 		loop_watch(&l->source, EPOLLIN);
 	for (c = LIST_FIRST(&conns); c; c = LIST_NEXT(c, link)) {
+		if (c->charged)
+			free_empty_buffers(c);
 		if (c->deadline && now > c->deadline) {
 			refusal_note(c->ending ? REFUSED_UNREAD : REFUSED_GREETING, c, NULL);
 			c->broken = true;

@@ -9,8 +9,6 @@
 #include "url.h"
 #include "util/tasks.h"
 
-#define CONN_BACKLOG	(128 * KIB)	/* a protocol produces no output beyond this */
-
 struct call;
 struct conn;
 
@@ -44,6 +42,7 @@ struct conn {
 	struct buffer first;			/* input that does not show the protocol yet */
 	struct buffer plain;			/* output before TLS */
 	struct buffer wire;			/* output for the socket */
+	size_t charged;				/* memory of these two after the last send */
 	size_t unsent;				/* memory for the output of its calls */
 	unsigned int streams;			/* its calls that are streams */
 	uint64_t deadline;			/* for the first request, 0 = none */
@@ -67,6 +66,8 @@ unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bo
 /* Takes a connected socket that does not block. */
 struct conn *conn_open(int fd, bool tls);
 void conn_touch(struct conn *c);
+/* A protocol produces no output for a connection that has so many bytes. */
+size_t conn_backlog(void);
 /* Frames and encrypts the output so far, but does not send it. This may close calls. */
 void conn_prepare(struct conn *c);
 /* Sends the output of all connections, and frees those that have ended. */
@@ -86,7 +87,7 @@ static inline struct buffer *conn_out(struct conn *c)
 
 static inline bool conn_is_full(const struct conn *c)
 {
-	return c->plain.length + c->wire.length >= CONN_BACKLOG;
+	return c->plain.length + c->wire.length >= conn_backlog();
 }
 
 #endif /* KV_CONN_H */

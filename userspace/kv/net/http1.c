@@ -223,7 +223,7 @@ static void send_head(struct exchange *x, struct buffer *out)
 static void send_body(struct exchange *x, struct buffer *out)
 {
 	const struct buffer *body = &x->call->out;
-	size_t length = MIN(body->length, CONN_BACKLOG);
+	size_t length = MIN(body->length, conn_backlog());
 
 	if (x->chunked && !x->chunk_left) {
 		const uint8_t *end = memchr(body->data, '\n', body->length);

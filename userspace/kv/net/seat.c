@@ -10,6 +10,7 @@
 
 #define IDLE_TIME	(10 * SECOND)	/* without a call, a connection may lose its seat */
 #define STANDING_TIME	(10 * SECOND)	/* a probe may wait seven seconds for the group */
+#define SHORTAGE_TIME	(20 * SECOND)	/* after a refusal, and then until a seat is free */
 
 struct address {
 	struct node node;
@@ -22,12 +23,13 @@ static int compare_hosts(const void *host, const struct node *n)
 	return strcmp(host, container_of(n, struct address, node)->host);
 }
 
-struct seats seats = { .limit = 1024 };
+struct seats seats = { .limit = SEATS_DEFAULT };
 
 static struct tree addresses = { .compare = compare_hosts };
 static TAILQ_HEAD(, conn) seated = TAILQ_HEAD_INITIALIZER(seated);
 static TAILQ_HEAD(, conn) standing = TAILQ_HEAD_INITIALIZER(standing);
 static unsigned int n_standing;
+static uint64_t refused_at;
 
 static struct address *address_of(const struct conn *c)
 {
@@ -53,6 +55,13 @@ void seat_leave(struct conn *c)
 		}
 	}
 	c->seat = (struct seat){ .address = NULL };
+}
+
+static void note_shortage(enum refusal kind, const struct conn *c)
+{
+	refusal_note(kind, c, NULL);
+	refused_at = clock_now();
+	seats.are_short = true;
 }
 
 static void send_away(struct conn *c)
@@ -97,7 +106,7 @@ static bool clear_seat(const struct conn *new, bool insist)
 			first = c;
 	if (!first || (first->calls && !insist))
 		return false;
-	refusal_note(REFUSED_EVICTED, first, NULL);
+	note_shortage(REFUSED_EVICTED, first);
 	send_away(first);
 	return true;
 }
@@ -128,7 +137,7 @@ void seat_arrive(struct conn *c)
 {
 	if (seat_take(c, false))
 		return;
-	refusal_note(REFUSED_CONNECTIONS, c, NULL);
+	note_shortage(REFUSED_CONNECTIONS, c);
 	if (n_standing == STANDING_MAX)
 		send_away(TAILQ_FIRST(&standing));
 	c->seat.stands_until = clock_now() + STANDING_TIME;
@@ -150,4 +159,6 @@ void seats_tick(uint64_t now)
 		else if (now >= c->seat.stands_until)
 			send_away(c);
 	}
+	if (seats.taken < seats.limit && now >= refused_at + SHORTAGE_TIME)
+		seats.are_short = false;
 }

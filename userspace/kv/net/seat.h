@@ -4,6 +4,7 @@
 
 #include "util/base.h"
 
+#define SEATS_DEFAULT	8192
 #define STANDING_MAX	32	/* connections beyond the limit */
 
 struct conn;
@@ -18,6 +19,7 @@ struct seat {
 struct seats {
 	unsigned int limit;
 	unsigned int taken;
+	bool are_short;		/* the limit has recently cost a client its connection */
 };
 
 extern struct seats seats;

@@ -108,6 +108,7 @@ static void add_calls(struct buffer *b)
 	enum refusal kind;
 
 	gauge(b, "paxos_kv_connections", seats.taken, "Open connections.");
+	gauge(b, "paxos_kv_max_connections", seats.limit, "The limit for connections.");
 	counter(b, "paxos_kv_refused_connections_total", refusal_count(REFUSED_CONNECTIONS),
 		"Connections beyond the limit.");
 	describe(b, "paxos_kv_refusals_total", "counter", "Connections and calls turned away.");

@@ -12,6 +12,7 @@ enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, STALL, CORRUPT, FULL, SHORT_OF_ROOM,
 	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, OUT_OF_DATE, NEAR_EXPIRY,
 	DAMAGED, REBUILDING, VERIFYING, OUTVOTED, DIFFERENT, ORPHAN, REPAIRED, UNCOMPARED,
+	CROWDED,
 };
 
 static const struct {
@@ -70,6 +71,9 @@ static const struct {
 	[UNCOMPARED] = { PAXOSNL_HEALTH_WARNING,
 		"has had no agreement with the other servers for three scrub intervals",
 		"start them, and upgrade those before 0.8; then run \"paxosctl group scrub\""
+	},
+	[CROWDED] = { PAXOSNL_HEALTH_WARNING, "refuses clients at its limit of ",
+		"restart the server with a higher --max-connections, and with a LimitNOFILE= or \"ulimit -n\" that is 100 higher still; its log names the clients, which may leak connections"
 	},
 	[FULL] = { PAXOSNL_HEALTH_ALARM, "has the alarm NOSPACE, and takes no Puts",
 		"run \"paxos-kv --set quota=SIZE\", or delete keys and compact; then run \"etcdctl alarm disarm\""
@@ -142,6 +146,8 @@ static enum state state_of(const char *trouble)
 		return FULL;
 	if (state_of_certificate() == OUT_OF_DATE)
 		return OUT_OF_DATE;
+	if (seats.are_short)
+		return CROWDED;
 	return state_of_room() ? : state_of_certificate() ? : state_of_scrub();
 }
 
@@ -151,6 +157,14 @@ static const char *path_of_repaired(void)
 
 	snprintf(path, sizeof(path), "%s/%s", files_directory_path(), scrub_name_repaired());
 	return path;
+}
+
+static const char *limit_of_seats(void)
+{
+	static char text[32];
+
+	snprintf(text, sizeof(text), "%u connections", seats.limit);
+	return text;
 }
 
 static const char *detail_of(enum state state, const char *trouble)
@@ -172,6 +186,8 @@ static const char *detail_of(enum state state, const char *trouble)
 		return scrub_name_differing();
 	case REPAIRED:
 		return path_of_repaired();
+	case CROWDED:
+		return limit_of_seats();
 	case NO_ROOM_TO_LOAD:
 		return load_shortage();
 	case NO_ROOM_TO_REBUILD:
@@ -198,6 +214,8 @@ void report_health(const char *trouble, bool only_news)
 		 detail_of(state, trouble) ? : "");
 	/* A handle has one report, and these states may last for weeks. */
 	also = state == state_of_certificate() ? state_of_room() : state_of_certificate();
+	if (also == WORKS && state == CROWDED)
+		also = state_of_room();
 	if (also == WORKS && state != REPAIRED && scrub_name_repaired())
 		also = REPAIRED;
 	if (also != WORKS)
