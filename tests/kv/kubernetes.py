@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """What Kubernetes needs, with clients that imitate its API server. clients.py runs the real one."""
 
+import concurrent.futures
 import contextlib
 import json
 import pathlib
@@ -9,16 +10,20 @@ import resource
 import socket
 import time
 
+import grpc
+
 import ktap
 from crowd import PREFIX, Crowd, fill, heap, name
-from gateway import Gateway, encode
+from gateway import PATIENCE, Gateway, encode
 from ktap import wait_for
 from raw import connect, post
-from servers import Group, refuses
+from rpc import Rpc
+from servers import Group, ask, events, ports, refuses
 
 UNIT = pathlib.Path(__file__).parents[2] / "userspace/systemd/paxos-kv@.service.in"
 FILES = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
 MIB = 1 << 20
+SERVING, NOT_SERVING = b"\x08\x01", b"\x08\x02"
 
 
 def needs_files(count):
@@ -95,6 +100,81 @@ def health_warns_while_clients_are_refused():
         wait_for(lambda: not warnings())
 
 
+def balanced(urls):
+    """Like etcd's Go client, it sends each call to the next endpoint that is connected."""
+    client = Rpc(urls[0])
+    client.channel = grpc.insecure_channel(
+        "ipv4:" + ",".join(url.split("//")[1] for url in urls),
+        [("grpc.lb_policy_name", "round_robin"), ("grpc.enable_http_proxy", 0),
+         ("grpc.use_local_subchannel_pool", 1)])
+    return client
+
+
+def puts_at(server):
+    return server.metric('paxos_kv_requests_total{method="Put"}')
+
+
+@contextlib.contextmanager
+def failover_group():
+    with Group(start=False) as group:
+        urls = [f"http://127.0.0.1:{next(ports)}" for _ in group.servers]
+        for server, url in zip(group.servers, urls):
+            server.launch("--listen-failover", url)
+        for server in group.servers:
+            wait_for(server.is_ready)
+        yield group, urls
+
+
+def partitioned_server_sends_clients_to_their_other_endpoints():
+    def write_and_read(number):
+        client.call("Put", key=b"%d" % number)
+        return client.call("Range", key=b"%d" % number)["count"]
+
+    with failover_group() as (group, urls), concurrent.futures.ThreadPoolExecutor(16) as pool:
+        client = balanced(urls)
+        for is_leader in (False, True):
+            lost = group[group.leader() if is_leader else group.leader() % 3 + 1]
+            before = puts_at(lost)
+            wait_for(lambda: ask(client, "Put", key=b"a") and puts_at(lost) > before)
+            refused = lost.refusals().get("not_ready", 0)
+            group.cut(lost.node)
+            ask(group[lost.node % 3 + 1], "Put", key=b"a")
+            ask(group[(lost.node + 1) % 3 + 1], "Put", key=b"a")
+            # The client connects again when it has had the GOAWAY.
+            wait_for(lambda: lost.refusals().get("not_ready", 0) > refused)
+            before = puts_at(lost)
+            assert list(pool.map(write_and_read, range(300))) == [1] * 300
+            assert balanced(urls).call("Put", key=b"a") and puts_at(lost) == before
+            group.heal(lost.node)
+            wait_for(lambda: ask(client, "Put", key=b"a") and puts_at(lost) > before)
+
+
+def partitioned_server_keeps_watches_and_the_clients_of_its_other_address():
+    def health(url):
+        return Rpc(url).channel.unary_stream("/grpc.health.v1.Health/Watch")(b"", 2 * PATIENCE)
+
+    with failover_group() as (group, urls), concurrent.futures.ThreadPoolExecutor() as pool:
+        group.depose(3)
+        ask(group[3], "Put", key=b"a")
+        server, alone, states = group[3], Rpc(urls[2]), health(urls[2])
+        watch = alone.watch(key=b"b")
+        assert watch.next()["created"] and next(states) == SERVING
+        group.cut(3)
+        assert next(states) == NOT_SERVING and next(health(server.url)) == SERVING
+        for client in (server, Rpc(server.url), Gateway(urls[2])):
+            assert client.call("Range", key=b"a", serializable=True)["count"] == 1
+        assert Gateway(urls[2]).request("/readyz")[0] == 503
+        calls = [pool.submit(client.call, "Put", key=b"b") for client in (server, Rpc(urls[2]))]
+        wait_for(lambda: server.metric("etcd_server_proposals_pending") == 1 and
+                 server.refusals().get("not_ready"))
+        assert not any(call.done() for call in calls)
+        group.heal(3)
+        assert all(call.result() for call in calls) and events(watch, 2)
+        assert next(states) == SERVING
+
+
 resource.setrlimit(resource.RLIMIT_NOFILE, (FILES, FILES))
 ktap.run([default_limit_carries_8000_connections, clients_that_do_not_read_share_a_bounded_heap,
-          health_warns_while_clients_are_refused])
+          health_warns_while_clients_are_refused,
+          partitioned_server_sends_clients_to_their_other_endpoints,
+          partitioned_server_keeps_watches_and_the_clients_of_its_other_address])

@@ -144,12 +144,14 @@ static const char *listen_all(void)
 	if (options.to.files.cert && !tls_serve(&options.to.files))
 		exit(EXIT_FAILED);
 	for (u = options.listen; u < end; u++) {
+		const size_t i = (size_t)(u - options.listen);
+
 		address = url_resolve(u, AI_NUMERICHOST);
 		snprintf(real, sizeof(real), "%.*s:%u", (int)(strrchr(u->text, ':') - u->text),
-			 u->text, conn_listen(address, u, guarded[u - options.listen]));
+			 u->text, conn_listen(address, u, guarded[i], options.fails_over[i]));
 		freeaddrinfo(address);
 		say("listening on %s", real);
-		if (guarded[u - options.listen])
+		if (guarded[i])
 			say("%s answers only probes while logins are off", real);
 	}
 	return real;

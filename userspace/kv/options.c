@@ -28,6 +28,8 @@ static const char usage[] =
 	"Serve etcd's v3 API from a group, or send a command to a running server.\n"
 	"\n"
 	"  --listen URL                 up to 8 times; default " DEFAULT_URL "\n"
+	"  --listen-failover URL        like --listen, but without a quorum the server sends\n"
+	"                               gRPC clients to their other endpoints\n"
 	"  --advertise URL              for MemberList; default: the last --listen\n"
 	"  --name NAME                  for MemberList; default: the host's name\n"
 	"  --data DIR                   default /var/lib/paxos-kv/GROUP\n"
@@ -50,7 +52,7 @@ static const char usage[] =
 
 enum id {
 	O_LISTEN, O_ADVERTISE, O_NAME, O_DATA, O_INSECURE, O_CONNECTIONS, O_PROGRESS, O_ETCD,
-	O_TOKEN_TTL, O_TOKEN_IDLE,
+	O_TOKEN_TTL, O_TOKEN_IDLE, O_FAILOVER,
 	O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
 	O_USER, O_PASSWORD, O_FROM_USER, O_FROM_PASSWORD,
 	O_TO_CERT, O_TO_KEY, O_TO_CA, O_TO_USER, O_TO_PASSWORD, O_SKIP_HASH,
@@ -64,6 +66,7 @@ static const struct {
 	unsigned int tasks;
 } known[OPTIONS] = {
 	[O_LISTEN] = { "listen", true, SERVE },
+	[O_FAILOVER] = { "listen-failover", true, SERVE },
 	[O_ADVERTISE] = { "advertise", true, SERVE },
 	[O_NAME] = { "name", true, SERVE },
 	[O_DATA] = { "data", true, SERVE },
@@ -109,6 +112,8 @@ static const struct {
 	{ "e", O_ENDPOINT }, { "p", O_PROGRESS },
 	{ "t", O_TOKEN_TTL }, { "to", O_TOKEN_TTL }, { "tok", O_TOKEN_TTL },
 	{ "toke", O_TOKEN_TTL }, { "token", O_TOKEN_TTL }, { "token-", O_TOKEN_TTL },
+	{ "l", O_LISTEN }, { "li", O_LISTEN }, { "lis", O_LISTEN }, { "list", O_LISTEN },
+	{ "liste", O_LISTEN },
 };
 
 static int64_t number_of(const char *name, const char *text, int64_t min, int64_t max, bool size)
@@ -154,6 +159,12 @@ static void parse_setting(Kv__Settings *s, const char *text)
 	}
 }
 
+static void add_listener(struct options *o, const char *url, bool fails_over)
+{
+	o->fails_over[o->listeners] = fails_over;
+	url_parse(&o->listen[o->listeners++], fails_over ? "--listen-failover" : "--listen", url);
+}
+
 /* Sets @given to the value of each option, or to "" if it has none. */
 static void read_options(struct options *o, const char **given, int argc, char **argv)
 {
@@ -169,6 +180,8 @@ static void read_options(struct options *o, const char **given, int argc, char *
 	}
 	opterr = 0;
 	while ((id = getopt_long(argc, argv, ":", list, NULL)) >= 0) {
+		const bool listens = id == O_LISTEN || id == O_FAILOVER;
+
 		if (id >= OPTIONS)
 			die(EXIT_FAILED, "%s \"%.*s\": see paxos-kv --help",
 			    id == ':' ? "no value after" : "invalid option",
@@ -177,13 +190,13 @@ static void read_options(struct options *o, const char **given, int argc, char *
 			fputs(id == O_HELP ? usage : "paxos-kv " PAXOS_VERSION "\n", stdout);
 			exit(EXIT_DONE);
 		}
-		if (id == O_LISTEN ? o->listeners == LISTENERS_MAX : !!given[id])
+		if (listens ? o->listeners == LISTENERS_MAX : !!given[id])
 			die(EXIT_FAILED, "--%s is given too often", known[id].name);
 		if (known[id].has_value && !*optarg)
 			die(EXIT_FAILED, "the value of --%s is empty", known[id].name);
 		given[id] = optarg ? : "";
-		if (id == O_LISTEN)
-			url_parse(&o->listen[o->listeners++], "--listen", optarg);
+		if (listens)
+			add_listener(o, optarg, id == O_FAILOVER);
 		if (id >= O_SET)
 			o->task = known[id].tasks;
 	}
@@ -257,7 +270,7 @@ static void parse_server(struct options *o, const char *const *given)
 	size_t i;
 
 	if (!o->listeners)
-		url_parse(&o->listen[o->listeners++], "--listen", DEFAULT_URL);
+		add_listener(o, DEFAULT_URL, false);
 	for (i = 0; i < o->listeners; i++)
 		tls |= o->listen[i].tls;
 	o->to.files = files_of(given, O_CERT, tls);

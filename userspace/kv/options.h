@@ -17,6 +17,7 @@ struct options {
 	enum command task;
 	struct server_options server;
 	struct url listen[LISTENERS_MAX];
+	bool fails_over[LISTENERS_MAX];
 	size_t listeners;
 	bool insecure;
 	unsigned int connections;

@@ -25,10 +25,10 @@ struct listener {
 	struct source source;
 
 	SLIST_ENTRY(listener) link;
-	bool tls, guarded;
+	bool tls, guarded, fails_over;
 };
 
-static bool is_ready;
+static enum readiness readiness;
 static size_t all_output;
 static SLIST_HEAD(, listener) listeners;
 static LIST_HEAD(, conn) conns;
@@ -203,11 +203,15 @@ static void listener_ready(struct source *source, uint32_t events)
 		if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM)
 			loop_watch(source, 0);
 	} else {
-		conn_open(fd, l->tls)->guarded = l->guarded;
+		struct conn *c = conn_open(fd, l->tls);
+
+		c->guarded = l->guarded;
+		c->fails_over = l->fails_over;
 	}
 }
 
-unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bool guarded)
+unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bool guarded,
+			 bool fails_over)
 {
 	const int fd = socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	struct listener *l = allocate(sizeof(*l));
@@ -229,6 +233,7 @@ unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bo
 	l->source = (struct source){ .fd = fd, .ready = listener_ready };
 	l->tls = u->tls;
 	l->guarded = guarded;
+	l->fails_over = fails_over;
 	SLIST_INSERT_HEAD(&listeners, l, link);
 	loop_watch(&l->source, EPOLLIN);
 	/* The port has the same place in the addresses of both families. */
@@ -286,20 +291,20 @@ void conns_flush(void)
 	}
 }
 
-void conns_set_ready(bool ready)
+void conns_set_readiness(enum readiness new)
 {
 	struct conn *c;
 
-	if (ready == is_ready)
+	if (new == readiness)
 		return;
-	is_ready = ready;
+	readiness = new;
 	for (c = LIST_FIRST(&conns); c; c = LIST_NEXT(c, link))
 		conn_touch(c);
 }
 
-bool conns_are_ready(void)
+bool conn_is_served(const struct conn *c)
 {
-	return is_ready;
+	return readiness >= (c->fails_over ? READY_FOR_ALL : READY_WITHOUT_QUORUM);
 }
 
 bool conns_are_busy(bool or_may_be)

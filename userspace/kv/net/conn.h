@@ -56,13 +56,18 @@ struct conn {
 	bool paused;				/* the protocol wants no input */
 	bool held_back;				/* its only call waits for a lane */
 	bool guarded;				/* only logins keep strangers out (U9) */
+	bool fails_over;			/* it has come to a --listen-failover */
 	bool stays;				/* its client has no other server to go to */
 };
+
+/* Without a quorum, the server still has serializable reads, Status and Snapshot to offer. */
+enum readiness { READY_FOR_NONE, READY_WITHOUT_QUORUM, READY_FOR_ALL };
 
 extern const struct protocol http1, http2;
 
 /* Returns the port. Ends the process if the address is taken. */
-unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bool guarded);
+unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bool guarded,
+			 bool fails_over);
 /* Takes a connected socket that does not block. */
 struct conn *conn_open(int fd, bool tls);
 void conn_touch(struct conn *c);
@@ -72,9 +77,9 @@ size_t conn_backlog(void);
 void conn_prepare(struct conn *c);
 /* Sends the output of all connections, and frees those that have ended. */
 void conns_flush(void);
-/* While the server is not ready, it sends clients of gRPC to the other servers. */
-void conns_set_ready(bool ready);
-bool conns_are_ready(void);
+void conns_set_readiness(enum readiness new);
+/* If not, the server sends a client of gRPC to the other servers. */
+bool conn_is_served(const struct conn *c);
 /* Is a call under way that is no stream? With @or_may_be, each client of gRPC counts. */
 bool conns_are_busy(bool or_may_be);
 void conns_tick(uint64_t now);

@@ -301,7 +301,7 @@ static void http2_open(struct conn *c)
 			nghttp2_option_set_glitch_rate_limit(options, INT32_MAX, INT32_MAX);
 	}
 	c->seat.insists = true;
-	if (!conns_are_ready())
+	if (!conn_is_served(c))
 		refusal_note(REFUSED_NOT_READY, c, NULL);
 	s->conn = c;
 	c->state = s;
@@ -328,8 +328,8 @@ static bool http2_input(struct conn *c, struct bytes b)
  */
 static bool may_speak(struct session *s)
 {
-	s->invited |= conns_are_ready() && s->conn->seat.address;
-	if (s->invited && !conns_are_ready() && !s->conn->stays && !s->dismissed)
+	s->invited |= conn_is_served(s->conn) && s->conn->seat.address;
+	if (s->invited && !conn_is_served(s->conn) && !s->conn->stays && !s->dismissed)
 		s->dismissed = !nghttp2_submit_shutdown_notice(s->h2);
 	return s->invited || s->had_call;
 }

@@ -154,7 +154,7 @@ void seats_tick(uint64_t now)
 			c->idle_since = now;
 	for (c = TAILQ_FIRST(&standing); c; c = later) {
 		later = TAILQ_NEXT(c, seat.link);
-		if (seat_take(c, c->seat.insists && conns_are_ready()))
+		if (seat_take(c, c->seat.insists && conn_is_served(c)))
 			conn_touch(c);
 		else if (now >= c->seat.stands_until)
 			send_away(c);

@@ -14,12 +14,12 @@ struct observer {
 
 static LIST_HEAD(, observer) observers;
 
-static Kv__HealthResponse__Status status_of(bool has_name)
+static Kv__HealthResponse__Status status_of(const struct call *call, bool has_name)
 {
 	if (has_name)
 		return KV__HEALTH_RESPONSE__STATUS__SERVICE_UNKNOWN;
-	return conns_are_ready() ? KV__HEALTH_RESPONSE__STATUS__SERVING :
-				   KV__HEALTH_RESPONSE__STATUS__NOT_SERVING;
+	return conn_is_served(call->conn) ? KV__HEALTH_RESPONSE__STATUS__SERVING :
+					    KV__HEALTH_RESPONSE__STATUS__NOT_SERVING;
 }
 
 static void send_status(struct call *call, Kv__HealthResponse__Status status, struct buffer *out)
@@ -36,7 +36,7 @@ void health_check_serve(struct call *call, const void *request)
 	if (((const Kv__Health *)request)->service.len)
 		call_end(call, CODE_NOT_FOUND, "unknown service");
 	else
-		send_status(call, status_of(false), &answer_begin()->bytes);
+		send_status(call, status_of(call, false), &answer_begin()->bytes);
 }
 
 static bool observer_step(struct job *job, struct answer *part, size_t room)
@@ -44,7 +44,7 @@ static bool observer_step(struct job *job, struct answer *part, size_t room)
 	struct observer *o = container_of(job, struct observer, job);
 
 	(void)room;
-	o->sent = status_of(o->has_name);
+	o->sent = status_of(job->call, o->has_name);
 	send_status(job->call, o->sent, &part->bytes);
 	return false;
 }
@@ -76,6 +76,6 @@ void health_tick(void)
 	struct observer *o;
 
 	for (o = LIST_FIRST(&observers); o; o = LIST_NEXT(o, link))
-		if (o->sent != status_of(o->has_name))
+		if (o->sent != status_of(o->job.call, o->has_name))
 			job_wake(&o->job);
 }

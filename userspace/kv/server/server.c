@@ -111,6 +111,14 @@ static bool can_serve(void)
 	       !paxosnl_log_stalled(server.log) && server.now - unpaused_at < SECOND;
 }
 
+/* An election is no reason to send clients away, so a node without a leader may still be ready. */
+static enum readiness readiness(void)
+{
+	if (!can_serve())
+		return READY_FOR_NONE;
+	return reads_silence() < LEADERLESS_TIME ? READY_FOR_ALL : READY_WITHOUT_QUORUM;
+}
+
 void server_turn(int timeout)
 {
 	const uint64_t until_tick = next_tick - MIN(server.now, next_tick);
@@ -125,7 +133,7 @@ void server_turn(int timeout)
 	callers_recheck();
 	waits_step();
 	defragment_step();
-	conns_set_ready(can_serve());
+	conns_set_readiness(readiness());
 	reads_serve();
 	jobs_run(reads_expect_barrier(REPAY_MAX));
 	conns_flush();
