@@ -173,8 +173,56 @@ def partitioned_server_keeps_watches_and_the_clients_of_its_other_address():
         assert next(states) == SERVING
 
 
+def own_compactions(server):
+    return [server.metric(f'paxos_kv_auto_compactions_total{{cause="{cause}"}}')
+            for cause in ("history", "quota")]
+
+
+def update(server, count, size):
+    """Return the first revision, like that of a page token."""
+    return [server.call("Put", key=b"a", value=bytes(size))["header"]["revision"]
+            for _ in range(count)][0]
+
+
+def own_compaction_is_logged_and_counted():
+    with Group(1) as group:
+        server = group[1]
+        server.tool("--set", "quota=4M")
+        server.call("Compact", revision=update(server, 2, 100_000))
+        assert own_compactions(server) == [0, 0] and "compacted" not in server.said()
+        token = update(server, 30, 100_000)
+        refuses(11, None, server.call, "Range", key=b"a", revision=token)
+        history, quota = own_compactions(server)
+        assert not history and quota > 1
+        lines = re.findall(r"compacted up to revision \d+, and keeps (\d+) revisions(.*)",
+                           server.said())
+        assert len(lines) == 1 and 15 <= int(lines[0][0]) <= 25, lines
+        assert "quota" in lines[0][1] and "history=0" in lines[0][1]
+
+        server.tool("--set", "history=8")
+        assert own_compactions(server) == [1, quota]
+        assert "keeps 8 revisions, because of the setting history" in server.said()
+
+
+def settings_of_the_manual_leave_compaction_to_the_client():
+    page = (pathlib.Path(__file__).parents[2] / "Documentation/admin/etcd.rst").read_text()
+    section = page.partition("\nKubernetes\n===")[2].partition("\n===")[0]
+    with Group(1) as group:
+        server = group[1]
+        for setting in re.findall(r"# paxos-kv --set (\S+)", section):
+            server.tool("--set", setting)
+        # A small quota stands for a large store.
+        server.tool("--set", "quota=4M")
+        token = update(server, 30, 100_000)
+        assert server.call("Range", key=b"a", revision=token)["count"] == 1
+        assert len(events(server.rpc.watch(key=b"a", start_revision=token), 30)) == 30
+        assert own_compactions(server) == [0, 0]
+
+
 resource.setrlimit(resource.RLIMIT_NOFILE, (FILES, FILES))
 ktap.run([default_limit_carries_8000_connections, clients_that_do_not_read_share_a_bounded_heap,
           health_warns_while_clients_are_refused,
           partitioned_server_sends_clients_to_their_other_endpoints,
-          partitioned_server_keeps_watches_and_the_clients_of_its_other_address])
+          partitioned_server_keeps_watches_and_the_clients_of_its_other_address,
+          own_compaction_is_logged_and_counted,
+          settings_of_the_manual_leave_compaction_to_the_client])

@@ -263,3 +263,21 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="PaxosKvRefusesClients"}', value: 1}
+
+  - name: a short history is an alert only if no client has asked for the compaction
+    interval: 1m
+    input_series:
+      - {series: 'etcd_debugging_mvcc_current_revision{instance="short"}', values: 1000+100x10}
+      - {series: 'etcd_debugging_mvcc_compact_revision{instance="short"}', values: 950+100x10}
+      - {series: 'paxos_kv_auto_compactions_total{instance="short",cause="quota"}', values: 0+9x10}
+      - {series: 'etcd_debugging_mvcc_current_revision{instance="long"}', values: 1000+100x10}
+      - {series: 'etcd_debugging_mvcc_compact_revision{instance="long"}', values: 0+100x10}
+      - {series: 'paxos_kv_auto_compactions_total{instance="long",cause="quota"}', values: 0+9x10}
+      - {series: 'etcd_debugging_mvcc_current_revision{instance="asked"}', values: 1000+100x10}
+      - {series: 'etcd_debugging_mvcc_compact_revision{instance="asked"}', values: 950+100x10}
+      - {series: 'paxos_kv_auto_compactions_total{instance="asked",cause="quota"}', values: 7+0x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="PaxosKvHistoryShort"}', value: 1}

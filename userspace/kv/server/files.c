@@ -24,6 +24,7 @@ enum { STORE, NEW, LOADED, PACKED, OLD, DIRECTORY, FILES };
 
 static const struct store_hooks hooks = {
 	watches_changed, watches_end, expiry_renewed, expiry_revoked, answer_note_misread,
+	retention_note_compaction,
 };
 
 static char *paths[FILES];

@@ -174,6 +174,9 @@ static void add_store(struct buffer *b, const struct store *s)
 	gauge(b, "paxos_kv_compacting",
 	      compaction_is_due(s) || disk_has_discarded(s->disk) || disk_is_marked(s->disk),
 	      "1 while the store's file may have compacted records.");
+	describe(b, "paxos_kv_auto_compactions_total", "counter",
+		 "Compactions that no client has requested.");
+	retention_print_counts(b, "paxos_kv_auto_compactions_total");
 	gauge(b, "paxos_kv_leases", (int64_t)s->leases.count, "Leases.");
 	gauge(b, "paxos_kv_alarms", (int64_t)s->n_alarms, "Active alarms.");
 }

@@ -226,6 +226,11 @@ bool load_end(void);
 const char *load_shortage(void);
 const char *load_coming_shortage(void);
 
+/* retention.c */
+/* For &store_hooks.bounded. */
+void retention_note_compaction(const struct store *s, enum bound cause);
+void retention_print_counts(struct buffer *out, const char *metric);
+
 /* window.c */
 /* A short entry is under way, or has been applied. */
 void window_share(void);

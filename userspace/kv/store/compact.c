@@ -73,6 +73,13 @@ static int64_t revision_that_frees(const struct store *s, int64_t bytes)
 	return s->state.revision;
 }
 
+static void compact_unasked(struct store *s, int64_t revision, enum bound cause)
+{
+	history_compact(s, revision);
+	if (s->hooks)
+		s->hooks->bounded(s, cause);
+}
+
 /* E16: some clients never compact. */
 void history_bound(struct store *s)
 {
@@ -84,9 +91,9 @@ void history_bound(struct store *s)
 	if (!state->history || state->compacted == state->revision)
 		return;
 	if (oldest > MAX(state->compacted, 0) + MIN(state->history / 8, COMPACT_STEP))
-		history_compact(s, oldest);
+		compact_unasked(s, oldest, BOUND_HISTORY);
 	else if (old > room / 2)
-		history_compact(s, revision_that_frees(s, old - room / 2 + room / 64));
+		compact_unasked(s, revision_that_frees(s, old - room / 2 + room / 64), BOUND_QUOTA);
 }
 
 static int64_t unheld(const struct store *s, int64_t revision)

@@ -136,6 +136,9 @@ struct answer {
 	size_t next_look;	/* @visits at which @is_late is called again */
 };
 
+/* Why the store compacts without a request. */
+enum bound { BOUND_HISTORY, BOUND_QUOTA, BOUNDS };
+
 /* The hooks tell the server what happens in store_apply(). They must not change the store. */
 struct store_hooks {
 	/* The last changes have made a revision, which no compaction has touched. */
@@ -146,6 +149,7 @@ struct store_hooks {
 	void (*revoked)(struct lease *lease);
 	/* Also outside store_apply(): version_read() has failed, so the answer must not be sent. */
 	void (*misread)(void);
+	void (*bounded)(const struct store *s, enum bound cause);
 };
 
 struct store {

@@ -63,8 +63,14 @@ static void ignore_lease(struct lease *l)
 	(void)l;
 }
 
+static void ignore_compaction(const struct store *s, enum bound cause)
+{
+	(void)s;
+	(void)cause;
+}
+
 static const struct store_hooks hooks = {
-	ignore, ignore, ignore_lease, ignore_lease, count_misread,
+	ignore, ignore, ignore_lease, ignore_lease, count_misread, ignore_compaction,
 };
 
 static void fill(struct replica *r)
