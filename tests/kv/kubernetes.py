@@ -219,10 +219,33 @@ def settings_of_the_manual_leave_compaction_to_the_client():
         assert own_compactions(server) == [0, 0]
 
 
+def status_shows_what_a_defragment_frees():
+    def free_bytes():
+        wait_for(lambda: not server.metric("paxos_kv_compacting"))
+        status = server.call("Status")
+        for metric in ("total_size", "total_size_in_use"):
+            assert server.metric(f"etcd_mvcc_db_{metric}_in_bytes") + 64 == status["dbSizeInUse"]
+        return status["dbSize"] - status["dbSizeInUse"]
+
+    with Group(1) as group:
+        server = group[1]
+        # Such values leave half of each page empty, which no Defragment changes.
+        server.call("Compact", revision=fill(server, 8000, 2100), physical=True)
+        assert free_bytes() < server.file.stat().st_size / 20
+        server.call("DeleteRange", key=name(1000), range_end=name(8000))
+        server.call("Compact", revision=update(server, 1, 1), physical=True)
+        promised, before = free_bytes(), server.file.stat().st_size
+        server.call("Defragment")
+        assert promised > before * 0.8
+        assert 0.95 < (before - server.file.stat().st_size) / promised < 1.05
+        assert free_bytes() < server.file.stat().st_size / 20
+
+
 resource.setrlimit(resource.RLIMIT_NOFILE, (FILES, FILES))
 ktap.run([default_limit_carries_8000_connections, clients_that_do_not_read_share_a_bounded_heap,
           health_warns_while_clients_are_refused,
           partitioned_server_sends_clients_to_their_other_endpoints,
           partitioned_server_keeps_watches_and_the_clients_of_its_other_address,
           own_compaction_is_logged_and_counted,
-          settings_of_the_manual_leave_compaction_to_the_client])
+          settings_of_the_manual_leave_compaction_to_the_client,
+          status_shows_what_a_defragment_frees])

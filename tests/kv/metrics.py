@@ -63,7 +63,7 @@ def quota_alert_fires_only_for_a_full_store():
             used = int(re.search(r"used (\d+)", server.tool("--show"))[1])
             status = server.call("Status")
             assert page["etcd_mvcc_db_total_size_in_bytes"] == used
-            assert status["dbSize"] == status["dbSizeInUse"] == used + 64
+            assert status["dbSize"] >= status["dbSizeInUse"] == used + 64
             assert_firing(page, page, *names)
 
         # Such values fill half of a page of the file, which soon exceeds the quota.

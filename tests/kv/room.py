@@ -72,7 +72,7 @@ def finish(*servers):
 
 
 def state(server):
-    return ask(server, "Hash")["hash"], server.call("Status")["dbSize"]
+    return ask(server, "Hash")["hash"], server.call("Status")["dbSizeInUse"]
 
 
 def warning(group):

@@ -128,8 +128,9 @@ void status_serve(struct call *call, const void *request)
 	(void)request;
 	status.version = (char *)server.options.version;
 	/* Clients compare the size with the quota, and take 0 for a fault. */
-	status.dbsize = store_used(s) + RECORD_COST;
-	status.dbsizeinuse = status.dbsize;
+	status.dbsizeinuse = store_used(s) + RECORD_COST;
+	/* Maintenance jobs defragment if the two sizes differ by much. */
+	status.dbsize = status.dbsizeinuse + (int64_t)disk_free_bytes(s->disk);
 	status.dbsizequota = s->state.quota;
 	status.leader = group_has_leader() ? server.info.leader : 0;
 	status.raftindex = paxosnl_log_instance(server.log);

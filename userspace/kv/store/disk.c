@@ -746,6 +746,11 @@ size_t disk_size(const struct disk *d)
 	return mdb_env_get_fd(d->env, &fd) || fstat(fd, &st) ? 0 : (size_t)st.st_size;
 }
 
+uint64_t disk_free_bytes(const struct disk *d)
+{
+	return env_free_bytes(d->txn, d->dbi, disk_size(d));
+}
+
 uint64_t disk_room(const struct disk *d)
 {
 	return env_room(d->txn, d->dbi);

@@ -15,6 +15,7 @@
 
 #define PACK_STEP	(8 * MIB)
 #define SPARE_ROOM	(64 * MIB)	/* that the copy leaves to the commits, at most */
+#define META_PAGES	2
 
 struct step {
 	MDB_dbi dbi;
@@ -130,6 +131,15 @@ static uint64_t bytes_in_use(MDB_env *env)
 
 	mdb_env_stat(env, &tree);
 	return tree_bytes(&tree);
+}
+
+uint64_t env_free_bytes(MDB_txn *txn, MDB_dbi dbi, uint64_t size)
+{
+	MDB_stat tree;
+
+	if (mdb_stat(txn, dbi, &tree))
+		return 0;
+	return size - MIN(size, tree_bytes(&tree) + META_PAGES * tree.ms_psize);
 }
 
 /* If the file system tells no size, only the map limits the file. */

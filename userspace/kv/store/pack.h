@@ -39,6 +39,7 @@ bool env_is_broken(struct MDB_env *env);
 void env_get(struct MDB_env *env);
 void env_put(struct MDB_env *env);
 bool env_is_shared(struct MDB_env *env);
+uint64_t env_free_bytes(struct MDB_txn *txn, unsigned int dbi, uint64_t size);
 uint64_t env_room(struct MDB_txn *txn, unsigned int dbi);
 void pack_step(struct pack *p, struct MDB_env *from, const struct layers *edits,
 	       const struct dead *dead);
