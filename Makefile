@@ -278,6 +278,13 @@ module:
 oldest:
 	@$(call ktap,scripts/module --oldest $(T))
 
+#: make old-libraries
+#:                build the programs with the libraries of Debian 11, which are as old as those of
+#:                RHEL 9, and run them
+.PHONY: old-libraries
+old-libraries:
+	@$(call ktap,scripts/old-libraries)
+
 #: make arch      run the core's unit tests on i386, arm64 and s390x, and build the module for arm64
 .PHONY: arch
 arch:
