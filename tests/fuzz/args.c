@@ -90,13 +90,20 @@ int guard_finish(struct guard *g)
 	return g->fd;
 }
 
-/* This function replaces program.c, which would run modprobe and systemctl. */
+/* These functions replace program.c, which would run modprobe and systemctl. */
 bool program_run(const char * const *argv, int stream, char said[SAID_MAX])
 {
 	(void)argv;
 	(void)stream;
 	*said = '\0';
 	return false;
+}
+
+bool program_run_hiding(const char *hidden, const char * const *argv, int stream,
+			char said[SAID_MAX])
+{
+	(void)hidden;
+	return program_run(argv, stream, said);
 }
 
 /* These functions replace http.c, which would listen at an address from the input. */

@@ -18,6 +18,7 @@
 #include "service/service.h"
 
 #define CHANNEL_LINK	"anon_inode:[paxos]"
+#define MODULE_SYSFS	"/sys/module/paxos"
 #define VOTES_TEXT	(PAXOS_NODE_MAX * 64)
 #define READ_HANGS_MS	5000
 
@@ -27,9 +28,13 @@
  * An upgrade has replaced the file of the loaded module, so there is no way back after unloading.
  * The kernel checks a file's signature and version magic before it looks at the module's name.
  * So a trial with the old module in place ends with EEXIST only if the file passes these checks.
+ *
+ * modprobe has rules of its own, such as allow_unsupported_modules on SLES. It applies them only to
+ * a module that it does not find in sysfs, and then takes EEXIST for a success.
  */
 static void check_module(struct reload *r)
 {
+	static const char * const modprobe[] = { "modprobe", "paxos", NULL };
 	const struct versions *v = &r->versions;
 	const char * const insmod[] = { "insmod", v->file, NULL };
 	struct utsname kernel;
@@ -44,6 +49,8 @@ static void check_module(struct reload *r)
 	else if (*v->loaded && !program_run(insmod, STDERR_FILENO, said) &&
 		 !strstr(said, "File exists"))
 		obstacle(r, "the kernel refuses the installed module, see \"dmesg\": %s", said);
+	else if (*v->loaded && !program_run_hiding(MODULE_SYSFS, modprobe, STDERR_FILENO, said))
+		obstacle(r, "modprobe refuses the installed module, see /etc/modprobe.d: %s", said);
 }
 
 /* Returns false if the group is not the service's. */

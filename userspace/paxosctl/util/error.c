@@ -5,11 +5,14 @@
  */
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "netlink/access.h"
 #include "netlink/nl.h"
 #include "paxosctl.h"
 #include "progress.h"
+
+#define SUSE_RULE	"/modprobe.d/10-unsupported-modules.conf"
 
 static char first[ERROR_MAX], last[ERROR_MAX];
 static bool quiet;
@@ -90,6 +93,14 @@ void note(const struct ctl *ctl, const char *format, ...)
 	putc('\n', stderr);
 }
 
+/* The modprobe of SLES refuses modules that SUSE does not support, unless /etc allows them. */
+static const char *modprobe_hint(void)
+{
+	if (access("/lib" SUSE_RULE, F_OK) && access("/etc" SUSE_RULE, F_OK))
+		return "";
+	return ", which needs \"allow_unsupported_modules 1\" in /etc" SUSE_RULE;
+}
+
 /**
  * fail_open - print why a netlink handle could not be opened
  * @error: the negative error number
@@ -99,7 +110,8 @@ void note(const struct ctl *ctl, const char *format, ...)
 int fail_open(int error)
 {
 	if (error == -ENOENT)
-		return fail("the kernel module is not loaded, try \"modprobe paxos\"");
+		return fail("the kernel module is not loaded, try \"modprobe paxos\"%s",
+			    modprobe_hint());
 	if (sandbox_root())
 		return fail("cannot reach node %s of the sandbox: %s", sandbox_node(),
 			    nl_why_not_open(error) ? : strerror(-error));

@@ -316,6 +316,8 @@ uint64_t wall_ms(void);
 #define SAID_MAX	(2 * PATH_MAX)
 
 bool program_run(const char * const *argv, int stream, char said[SAID_MAX]);
+bool program_run_hiding(const char *hidden, const char * const *argv, int stream,
+			char said[SAID_MAX]);
 
 /* version.c */
 

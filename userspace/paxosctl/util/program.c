@@ -4,9 +4,11 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mount.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -33,6 +35,13 @@ static void __attribute__((noreturn)) program_exec(const char * const *argv, int
 	_exit(127);
 }
 
+/* The mount must not propagate to the host. After a failure, the directory stays visible. */
+static void hide_directory(const char *path)
+{
+	if (!unshare(CLONE_NEWNS) && !mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL))
+		mount("none", path, "tmpfs", MS_RDONLY, NULL);
+}
+
 /* Read to the end even if @said is full, so that the program can finish. */
 static void program_read(int fd, char said[SAID_MAX])
 {
@@ -53,14 +62,16 @@ static void program_read(int fd, char said[SAID_MAX])
 }
 
 /**
- * program_run - run a program, and wait for its end
+ * program_run_hiding - run a program, and wait for its end
+ * @hidden: a directory that is empty for the program, if this process may mount; NULL = none
  * @argv: its name and arguments; the last entry is NULL
  * @stream: STDOUT_FILENO or STDERR_FILENO; the other one is discarded
  * @said: set to the text that the program wrote to @stream, or to the reason why it did not start
  *
  * Return: true if the program has ended with status 0.
  */
-bool program_run(const char * const *argv, int stream, char said[SAID_MAX])
+bool program_run_hiding(const char *hidden, const char * const *argv, int stream,
+			char said[SAID_MAX])
 {
 	int ends[2], status = -1;
 	pid_t pid;
@@ -72,8 +83,11 @@ bool program_run(const char * const *argv, int stream, char said[SAID_MAX])
 		return false;
 	}
 	pid = fork();
-	if (!pid)
+	if (!pid) {
+		if (hidden)
+			hide_directory(hidden);
 		program_exec(argv, stream, ends[1]);
+	}
 	if (pid < 0)
 		dprintf(ends[1], "cannot run %s: %s", *argv, strerror(errno));
 	close(ends[1]);
@@ -82,4 +96,9 @@ bool program_run(const char * const *argv, int stream, char said[SAID_MAX])
 	while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR)
 		continue;
 	return !status;
+}
+
+bool program_run(const char * const *argv, int stream, char said[SAID_MAX])
+{
+	return program_run_hiding(NULL, argv, stream, said);
 }
