@@ -81,9 +81,8 @@ ifneq ($(lmdb_too_new),)
 	@echo 'paxos-kv is not built. It needs LMDB 0.9, because LMDB $(lmdb_too_new) has another' \
 		'file format. PKG_CONFIG_PATH=DIR names the lmdb.pc of another LMDB.' >&2
 else
-	@echo 'paxos-kv is not built. It needs libcrypt-dev libgnutls28-dev liblmdb-dev' \
-		'libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler zlib1g-dev, and llhttp:' \
-		'libllhttp-dev, node-llhttp, or LLHTTP=DIR with a release' >&2
+	@echo 'paxos-kv is not built, because a library or protoc-c is missing.' \
+		'"scripts/needs kv" names the packages to install.' >&2
 endif
 
 endif

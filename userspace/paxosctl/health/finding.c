@@ -214,7 +214,8 @@ static const struct {
 		"attach the disk, and mount it; if it is gone for good, remove it from /etc/fstab or the mount units, and "
 		REPLACE },
 	[IS_NO_MODULE] = { "no-module",
-		"install that kernel's headers and the package paxos-dkms; see \"dkms status\"" },
+		"install that kernel's headers, and build the module for it with DKMS or \"make install\"; see \"dkms status\"",
+	},
 	[IS_OLD_SERVICE] = { "old-service",
 		"run \"paxosctl module reload\", on one host at a time" },
 };

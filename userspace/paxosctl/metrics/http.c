@@ -65,7 +65,7 @@ static int http_load(void)
 	    LOAD(library, create_response_from_buffer) && LOAD(library, add_response_header) &&
 	    LOAD(library, queue_response) && LOAD(library, destroy_response))
 		return EXIT_DONE;
-	return fail("cannot serve metrics, try \"apt install libmicrohttpd12\": %s", dlerror());
+	return fail("cannot serve metrics, install the package with " LIBRARY ": %s", dlerror());
 }
 
 static void clients_remove(struct clients *c, size_t i)
