@@ -35,7 +35,8 @@ help:
 #: Try it, without a change to your kernel
 #: ---------------------------------------
 
-#: make demo      see five nodes in a VM survive failures and a power cut
+#: make demo      see five nodes in a VM survive failures and a power cut;
+#:                OWN_KERNEL=DIR boots your kernel
 .PHONY: demo
 demo:
 	@scripts/ticker scripts/demo
@@ -225,7 +226,8 @@ fuzz:
 #: make selftest  test whole clusters in QEMU, on the stock kernels; T=PREFIX selects some,
 #:                T='NAME$' one, RUNS=check those of make check, RUNS=rest the others; SEED=1
 #:                determines each run on one CPU; CPUS=2 runs them on two CPUs; CASE=REGEX selects
-#:                cases, and KERNELS=6.12 kernels; KERNELS=lockdep runs them under KASAN
+#:                cases, and KERNELS=6.12 kernels; KERNELS=lockdep runs them under KASAN,
+#:                and OWN_KERNEL=DIR on your kernel
 .PHONY: selftest
 selftest:
 	@$(call ktap,tests/selftests/run $(value T))
@@ -284,6 +286,12 @@ oldest:
 .PHONY: old-libraries
 old-libraries:
 	@$(call ktap,scripts/old-libraries)
+
+#: make own-kernel
+#:                test OWN_KERNEL=DIR, with the demo and a cluster test
+.PHONY: own-kernel
+own-kernel:
+	@$(call ktap,tests/vm/own-test)
 
 #: make arch      run the core's unit tests on i386, arm64 and s390x, and build the module for arm64
 .PHONY: arch
