@@ -137,7 +137,7 @@ struct story;
 	X(least, 0, 1000000, FIXED, 0, 0, "latency: target in requests a second") \
 	X(crowd, 0, 1, SELDOM, 1, 1, "1: readers read often, and three share a node") \
 	X(wrap, 0, 32, FIXED, 0, 0, "31 or 32: clocks and counts start below this power of 2") \
-	X(event, 0, 6, FIXED, 0, 0, "latency: see enum event in latency/latency.h; 0: none") \
+	X(event, 0, 7, FIXED, 0, 0, "latency: see enum event in latency/latency.h; 0: none") \
 	X(victim, 0, 7, FIXED, 0, 0, "latency: seat of the host that the event strikes") \
 	X(freeze, 0, 1000000, FIXED, 0, 0, "latency: us for which a host or a disk stalls") \
 	X(worst, 0, 60000000, FIXED, 0, 0, "latency: target for the worst request in us; 0: none") \

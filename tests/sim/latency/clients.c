@@ -82,7 +82,7 @@ static void plan_request(struct sim *sim, enum measure what, uint64_t after)
 		seat += skips && seat >= sim->plan.victim;
 	}
 	after += (uint64_t)(-log(uniform) * 1e6 / (double)rate);
-	wake(sim, after, TURN_DUE, what, node_at_seat(sim, seat));
+	wake(sim, after, TURN_DUE, what, node_at_seat(sim, event_client_seat(sim, seat)));
 }
 
 void steady_start(struct sim *sim)
@@ -218,6 +218,14 @@ static void begin_event(struct sim *sim)
 		wake(sim, AWAY, TURN_REVERT, 0, 0);
 	if (plan->event == EVENT_VOTERS_CHANGE)
 		wake(sim, (uint64_t)formula_recovery(plan) / 2, TURN_REVERT, 0, 0);
+	if (plan->event == EVENT_LEADERS_ARE_CUT_OFF)
+		wake(sim, plan->freeze, TURN_REVERT, 0, 0);
+}
+
+static void revert_event(struct sim *sim)
+{
+	if (event_revert(sim))
+		wake(sim, REST, TURN_EVENT, 0, 0);
 }
 
 static uint64_t present_ballot(struct sim *sim)
@@ -276,7 +284,7 @@ void steady_timer(struct sim *sim, const struct sim_event *event)
 	else if (event->starts == TURN_EVENT)
 		begin_event(sim);
 	else if (event->starts == TURN_REVERT)
-		event_revert(sim);
+		revert_event(sim);
 	else if (event->starts == TURN_FLOOD)
 		flood_turn(sim, event->to);
 	else

@@ -8,6 +8,10 @@
 static struct {
 	uint64_t disk_until;	/* the victim's disk stalls until this time */
 	uint64_t away_prefix;	/* what the follower that is away has on its disk */
+	uint64_t cut_off;	/* leaders that have been cut off */
+	uint64_t leader;	/* seat of the leader when the last of them returned */
+	uint64_t returned_at;
+	uint64_t former;	/* seat of the one that has returned */
 } now;
 
 const char *event_name(const struct sim_plan *plan)
@@ -19,6 +23,7 @@ const char *event_name(const struct sim_plan *plan)
 		[EVENT_VOTERS_CHANGE] = "voters change",
 		[EVENT_HOST_STALLS] = "host stalls",
 		[EVENT_DISK_STALLS] = "disk stalls",
+		[EVENT_LEADERS_ARE_CUT_OFF] = "leaders are cut off",
 	};
 
 	return names[plan->event];
@@ -26,13 +31,13 @@ const char *event_name(const struct sim_plan *plan)
 
 void events_start(void)
 {
-	now.disk_until = 0;
+	memset(&now, 0, sizeof(now));
 	now.away_prefix = U64_MAX;
 }
 
 static struct sim_node *victim_of(struct sim *sim)
 {
-	return sim_node(sim, node_at_seat(sim, sim->plan.victim));
+	return sim_node(sim, node_at_seat(sim, now.leader + sim->plan.victim));
 }
 
 static void change_role(struct sim *sim, uint8_t role)
@@ -49,6 +54,17 @@ static void change_role(struct sim *sim, uint8_t role)
 		return;
 	free(ev.change.submission);
 	sim_fail(sim, "the change is refused: %s", ev.why);
+}
+
+/* Unlike a host that restarts, this one keeps what its flows conclude from the silence. */
+static void cut_off(struct sim *sim, uint8_t node)
+{
+	uint32_t i;
+
+	for (i = 0; i < sim->n_nodes; i++)
+		sim->cut[i] = paxos_node_bit(node);
+	sim->cut[node - 1] = ~paxos_node_bit(node);
+	now.cut_off++;
 }
 
 void event_begin(struct sim *sim)
@@ -70,19 +86,40 @@ void event_begin(struct sim *sim)
 	case EVENT_HOST_STALLS:
 		victim->wake_at = sim->now + sim->plan.freeze;
 		return;
+	case EVENT_LEADERS_ARE_CUT_OFF:
+		return cut_off(sim, victim->id);
 	default:
 		now.disk_until = sim->now + sim->plan.freeze;
 	}
 }
 
-/* Undo the event: the follower returns, or becomes a voter again. */
-void event_revert(struct sim *sim)
+/* Undo the event: the host returns, or votes again. Returns true if the event will repeat. */
+bool event_revert(struct sim *sim)
 {
 	sim_note(sim, "event at node %u: it is reverted", victim_of(sim)->id);
-	if (sim->plan.event == EVENT_VOTERS_CHANGE)
-		return change_role(sim, PAXOS_ROLE_VOTER);
-	node_start(sim, victim_of(sim), true);
-	now.away_prefix = U64_MAX;
+	switch (sim->plan.event) {
+	case EVENT_LEADERS_ARE_CUT_OFF:
+		memset(sim->cut, 0, sizeof(sim->cut));
+		now.returned_at = sim->now;
+		now.former = now.leader;
+		now.leader = event_leader_seat(sim);
+		return now.cut_off < FAILOVERS;
+	case EVENT_VOTERS_CHANGE:
+		change_role(sim, PAXOS_ROLE_VOTER);
+		return false;
+	default:
+		node_start(sim, victim_of(sim), true);
+		now.away_prefix = U64_MAX;
+		return false;
+	}
+}
+
+/* While leaders are cut off in turn, the clients keep their distance from the leader's seat. */
+uint64_t event_client_seat(const struct sim *sim, uint64_t seat)
+{
+	const uint64_t leader = sim->now < now.returned_at + CATCH_UP ? now.former : now.leader;
+
+	return (leader + seat) % sim->n_nodes;
 }
 
 /* Get the instance up to which the logs may be trimmed, so that no host needs a snapshot. */

@@ -206,7 +206,8 @@ bool formula_elects(const struct sim_plan *plan)
 
 	if (plan->event == EVENT_HOST_STALLS && !plan->victim)
 		return silence + (plan->loss ? HEARTBEAT * (double)plan->burst : 0) > TIMEOUT;
-	return plan->event == EVENT_LEADER_DIES || plan->event == EVENT_LEADER_RESIGNS;
+	return plan->event == EVENT_LEADER_DIES || plan->event == EVENT_LEADER_RESIGNS ||
+	       plan->event == EVENT_LEADERS_ARE_CUT_OFF;
 }
 
 /* Get the time in which a window that doubles in each round trip carries so many datagrams. */
@@ -224,6 +225,7 @@ static double pause_of(const struct sim_plan *plan)
 
 	switch (plan->event) {
 	case EVENT_LEADER_DIES:
+	case EVENT_LEADERS_ARE_CUT_OFF:
 		return detection + election;
 	case EVENT_LEADER_RESIGNS:
 		return election;
@@ -264,5 +266,7 @@ double formula_recovery(const struct sim_plan *plan)
 
 	if (plan->event == EVENT_VOTERS_CHANGE)
 		return 2 * (once + FILL_ROUNDS * slowest_write(plan));
+	if (plan->event == EVENT_LEADERS_ARE_CUT_OFF)
+		return FAILOVERS * (double)(plan->freeze + REST) + once;
 	return plan->event == EVENT_FOLLOWER_DIES ? 2 * AWAY + once : once;
 }

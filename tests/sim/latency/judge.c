@@ -68,6 +68,8 @@ static struct sim_plan plan_after(const struct sim *sim)
 {
 	struct sim_plan plan = sim->plan;
 
+	if (plan.event == EVENT_LEADERS_ARE_CUT_OFF)
+		return plan;
 	plan.writer = seat_after(plan.writer, sim->latency->leader);
 	plan.reader = seat_after(plan.reader, sim->latency->leader);
 	plan.down += plan.event == EVENT_LEADER_DIES;

@@ -13,6 +13,9 @@
 #define FLOOD_PROGRAMS	16		/* bulk writers on one host, at most */
 
 #define AWAY		200000		/* us between the death of a follower and its return */
+#define FAILOVERS	5		/* leaders that are cut off */
+#define CATCH_UP	1000000		/* us between the return of one and the clients' move */
+#define REST		1400000		/* us between that return and the next failover */
 
 /* The values of the knob "event". */
 enum event {
@@ -23,6 +26,7 @@ enum event {
 	EVENT_VOTERS_CHANGE,	/* a follower becomes a learner, and a voter again */
 	EVENT_HOST_STALLS,
 	EVENT_DISK_STALLS,
+	EVENT_LEADERS_ARE_CUT_OFF,	/* one after another, each for the time of "freeze" */
 };
 
 /* The reasons for an event SIM_STEADY. */
@@ -78,7 +82,8 @@ static inline uint64_t seats_up(const struct sim_plan *plan)
 
 static inline bool event_kills(const struct sim_plan *plan)
 {
-	return plan->event == EVENT_LEADER_DIES || plan->event == EVENT_FOLLOWER_DIES;
+	return plan->event == EVENT_LEADER_DIES || plan->event == EVENT_FOLLOWER_DIES ||
+	       plan->event == EVENT_LEADERS_ARE_CUT_OFF;
 }
 
 static inline uint8_t node_at_seat(const struct sim *sim, uint64_t seat)
@@ -107,7 +112,8 @@ void flood_before_submit(const struct sim *sim, struct sim_node *node);
 const char *event_name(const struct sim_plan *plan);
 void events_start(void);
 void event_begin(struct sim *sim);
-void event_revert(struct sim *sim);
+bool event_revert(struct sim *sim);
+uint64_t event_client_seat(const struct sim *sim, uint64_t seat);
 uint64_t event_trim_limit(void);
 uint64_t event_disk_stall(const struct sim *sim, uint8_t node);
 uint64_t event_leader_seat(struct sim *sim);

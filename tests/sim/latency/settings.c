@@ -172,6 +172,9 @@ static const char *find_mistake(const struct sim_plan *plan)
 		return "its writer and its reader at hosts that are up";
 	if (plan->event && plan->victim >= seats_up(plan))
 		return "a victim that is up";
+	if (plan->event == EVENT_LEADERS_ARE_CUT_OFF &&
+	    (plan->victim || plan->down || !plan->freeze))
+		return "victim=0, down=0 and a freeze to cut leaders off";
 	if (event_kills(plan) && (plan->writer == plan->victim || plan->reader == plan->victim))
 		return "its writer and its reader at hosts that do not die";
 	if (plan->bulk >> seats_up(plan) || (plan->bulk && plan->event))
