@@ -424,6 +424,62 @@ static void silent_member_gets_the_smallest_window_ever_less_often(struct kunit 
 	}
 }
 
+/* Send a last probe @ms later, as an election does, and let node 2 answer only that one. */
+static void answer_after_silence(struct cluster_node *node, u32 ms)
+{
+	node->core.now += ms;
+	probe_for(node, 0);
+}
+
+static void probe_lost_in_an_outage_does_not_shrink_the_window(struct kunit *test)
+{
+	const u32 outage_ms = 3 * PAXOS_RETRY_MS;
+	u32 ms;
+
+	for (ms = outage_ms - 1; ms <= outage_ms; ms++) {
+		struct cluster_node *node = new_fast_sender(test);
+		const struct paxos_flow *f = flow_to(&node->core, 2);
+		const u32 before = f->cc.window;
+
+		send_step(node);
+		answer_after_silence(node, ms);
+		KUNIT_EXPECT_EQ(test, f->cc.window < before, ms < outage_ms);
+		KUNIT_EXPECT_EQ(test, f->cc.ssthresh < PAXOS_FLOW_MAX, ms < outage_ms);
+	}
+}
+
+/* Make a sender that has timed out once, and has no more values after the next probe. */
+static struct cluster_node *new_sender_after_timeout(struct kunit *test)
+{
+	struct cluster_node *node = new_sender(test);
+
+	send_round(node, 0);
+	send_step(node);
+	send_step(node);
+	node->core.now += PAXOS_RETRY_MS;
+	send_step(node);
+	KUNIT_ASSERT_EQ(test, flow_to(&node->core, 2)->timeouts, 1);
+	return node;
+}
+
+static void slow_start_follows_an_outage_with_a_single_timeout(struct kunit *test)
+{
+	struct cluster_node *node = new_sender_after_timeout(test);
+	u32 datagrams;
+
+	answer_after_silence(node, 20000);
+	for (datagrams = 4; datagrams <= 64; datagrams *= 2)
+		KUNIT_EXPECT_EQ(test, send_round(node, 0), datagrams);
+}
+
+static void timeout_without_an_outage_limits_slow_start(struct kunit *test)
+{
+	struct cluster_node *node = new_sender_after_timeout(test);
+
+	answer_after_silence(node, PAXOS_RETRY_MS);
+	KUNIT_EXPECT_LT(test, flow_to(&node->core, 2)->cc.ssthresh, 20 * DATAGRAM);
+}
+
 static void idle_flow_forgets_a_large_window(struct kunit *test)
 {
 	struct cluster_node *node = new_fast_sender(test);
@@ -811,6 +867,9 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(lone_long_values_soon_leave_at_once),
 	KUNIT_CASE(burst_needs_a_pause_and_a_validated_window),
 	KUNIT_CASE(silent_member_gets_the_smallest_window_ever_less_often),
+	KUNIT_CASE(probe_lost_in_an_outage_does_not_shrink_the_window),
+	KUNIT_CASE(slow_start_follows_an_outage_with_a_single_timeout),
+	KUNIT_CASE(timeout_without_an_outage_limits_slow_start),
 	KUNIT_CASE(idle_flow_forgets_a_large_window),
 	KUNIT_CASE(host_queue_holds_values_back),
 	KUNIT_CASE(voter_that_is_behind_gets_more_of_the_host_queue),

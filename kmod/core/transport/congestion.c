@@ -141,6 +141,9 @@ void paxos_cc_outage_ended(const struct paxos_core *core, struct paxos_flow *f)
 	f->cc.recovery_at = (u32)core->now;
 	f->cc.recovery_ms = 2 * paxos_rto_ms(core, &f->rtt);
 	f->cc.regrown = false;
+	/* The timeout was no sign of congestion, even if there was only one. */
+	if (f->timeouts)
+		f->cc.ssthresh = PAXOS_FLOW_MAX;
 }
 
 /* The delay was no queue, so begin slow start again. */

@@ -25,6 +25,9 @@
 /* A full window repeats its probe after at most this many PTOs. */
 #define PTOS_MAX	3
 
+/* Two timeouts in a row take this many RTOs, because the second wait is twice as long. */
+#define OUTAGE_RTOS	3
+
 static u32 in_flight(const struct paxos_flow *f)
 {
 	return f->sent - f->acked;
@@ -331,6 +334,27 @@ static bool follows_loss(const struct paxos_core *core, const struct paxos_peer 
 	       !before->outdated && is_overdue(core, peer, before);
 }
 
+/*
+ * Does this answer end an outage? A flow times out only while it has values to send, and a failover
+ * takes them away. So the age of a lost probe counts too. As a loss, that probe would end slow
+ * start when the flow is next needed, however much later that is.
+ */
+static bool ends_outage(const struct paxos_core *core, const struct paxos_flow *f, u8 type,
+			u64 number)
+{
+	const struct paxos_mark *m;
+
+	for (m = f->probes.mark; m < f->probes.mark + f->probes.n; m++) {
+		const bool lost = m->type == type && (int)((u32)number - m->number) > 0;
+		const bool had_values = f->timeouts || (int)(m->sent - f->acked) > 0;
+
+		if (lost && had_values &&
+		    paxos_mark_age(core, m) >= OUTAGE_RTOS * paxos_rto_ms(core, &f->rtt))
+			return true;
+	}
+	return paxos_flow_is_dead(f);
+}
+
 /* The probe @m itself is answered, and has acknowledged @acked bytes. */
 static void take_sample(struct paxos_core *core, u8 node, struct paxos_mark *m, u32 acked)
 {
@@ -375,7 +399,7 @@ void paxos_flow_answered(struct paxos_core *core, u8 node, u8 type, u64 number)
 	struct paxos_mark m;
 	u32 acked = 0;
 
-	if (paxos_flow_is_dead(f)) {
+	if (ends_outage(core, f, type, number)) {
 		paxos_cc_outage_ended(core, f);
 		/* Another timeout for the bytes of the outage would end slow start at once. */
 		give_up_bytes(f);
