@@ -488,6 +488,20 @@ static void idle_flow_forgets_a_large_window(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, send_step(node), 32);
 }
 
+/* A catch-up ends with less than half of a large window, which needs no probe. */
+static void bytes_without_a_probe_do_not_outlast_a_pause(struct kunit *test)
+{
+	struct cluster_node *node = new_fast_sender(test);
+	const struct paxos_flow *f = flow_to(&node->core, 2);
+	int i;
+
+	for (i = 0; i < 70; i++)
+		paxos_flow_charge(&node->core, paxos_node_bit(2), FULL);
+	KUNIT_ASSERT_FALSE(test, paxos_flow_needs_probe(&node->core, f));
+	node->core.now += 1000;
+	KUNIT_EXPECT_EQ(test, send_round(node, 0), 64);
+}
+
 static void host_queue_holds_values_back(struct kunit *test)
 {
 	struct cluster_node *node = new_fast_sender(test);
@@ -871,6 +885,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(slow_start_follows_an_outage_with_a_single_timeout),
 	KUNIT_CASE(timeout_without_an_outage_limits_slow_start),
 	KUNIT_CASE(idle_flow_forgets_a_large_window),
+	KUNIT_CASE(bytes_without_a_probe_do_not_outlast_a_pause),
 	KUNIT_CASE(host_queue_holds_values_back),
 	KUNIT_CASE(voter_that_is_behind_gets_more_of_the_host_queue),
 	KUNIT_CASE(standing_host_queue_lowers_the_limit),

@@ -104,8 +104,12 @@ static void check_timers(struct paxos_core *core, unsigned int i, u32 queued)
 		f->probes.pto_count++;
 		f->probes.due = true;
 	}
-	if (f->cc.window > PAXOS_FLOW_RESTING && paxos_elapsed(core, f->sent_at) >= IDLE_MS)
+	if (f->cc.window > PAXOS_FLOW_RESTING && paxos_elapsed(core, f->sent_at) >= IDLE_MS) {
 		f->cc.window = PAXOS_FLOW_RESTING;
+		/* The last bytes may have had no probe, and would fill the smaller window. */
+		if (!time_to_rto(core, f))
+			give_up_bytes(f);
+	}
 	if (f->sent == f->probes.marked) {
 		f->probes.unmarked_at = (u32)core->now;
 		f->probes.rested = is_resting(core, f);
