@@ -454,8 +454,9 @@ typedef int (*paxosnl_file_cb)(int fd, void *data);
  *	copy of the state, for example by a read transaction or by fork(). A thread of the library
  *	then calls @save with the same file, while the handle goes on applying values. Each
  *	successful @freeze is followed by one @save, before any other @freeze or @load, and before
- *	paxosnl_log_close() returns. In that thread all signals are blocked, and @save must not use
- *	the handle.
+ *	paxosnl_log_close() returns. That thread blocks all signals and has no real-time priority,
+ *	and @save must not use the handle. @freeze may also write the state, and leave @save nothing
+ *	to do.
  *
  * An application that keeps its state on disk stores paxosnl_log_instance() and paxosnl_log_hash()
  * in the same transaction as each change by @apply or @load, and passes them here at its next

@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
+#include <sched.h>
 #include <semaphore.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -1265,6 +1266,55 @@ static void service_goes_on_during_a_save(void)
 	check(!sem_post(&may_save) && !paxosnl_log_save(at(0)) && at(0)->reader->saved == 4);
 }
 
+static int policy_in_save;
+
+static int note_policy(int fd, void *data)
+{
+	policy_in_save = sched_getscheduler(0);
+	return 0;
+}
+
+/* "freeze" writes the state, as in the manual. */
+static void save_inherits_each_policy_but_real_time(void)
+{
+	static const struct {
+		int handle, priority, save;
+	} cases[] = {
+		{ SCHED_BATCH, 0, SCHED_BATCH },
+		{ SCHED_FIFO, 1, SCHED_OTHER },
+		{ SCHED_RR, 1, SCHED_OTHER },
+	};
+	struct paxosnl_service service = freezer;
+	uint64_t saves = 0;
+	size_t i;
+
+	service.freeze = sum_save;
+	service.save = note_policy;
+	begin();
+	serve(0, service, NULL);
+	for (i = 0; i < ARRAY_SIZE(cases); i++) {
+		bool failed;
+		int kept;
+
+		check(!paxosnl_log_save(at(0)));
+		if (sched_setscheduler(0, cases[i].handle,
+				       &(struct sched_param){ cases[i].priority })) {
+			printf("# this host denies the policy %d\n", cases[i].handle);
+			continue;
+		}
+		policy_in_save = -1;
+		failed = paxosnl_log_append(at(0), NULL, "1", 1, NULL) ||
+			 paxosnl_log_sync(at(0)) || paxosnl_log_save(at(0));
+		kept = sched_getscheduler(0);
+		check(!sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 }));
+		check(!failed && kept == cases[i].handle && policy_in_save == cases[i].save);
+		saves++;
+	}
+	trim = at(0)->reader->saved;
+	serve(1, loader, NULL);
+	check(!paxosnl_log_sync(at(1)) && sums[1].loads == 1 && sums[1].total == saves);
+}
+
 /* The store stays unlocked while the service writes its state, so node 1 can save meanwhile. */
 static void load_waits_for_the_end_of_a_save(void)
 {
@@ -2331,6 +2381,7 @@ static void run_all(void)
 	run(failed_save_tells_a_full_disk_from_the_application);
 	run(service_saves_again_after_a_failure);
 	run(service_goes_on_during_a_save);
+	run(save_inherits_each_policy_but_real_time);
 	run(load_waits_for_the_end_of_a_save);
 	run(close_waits_for_a_save);
 	run(second_application_is_refused);

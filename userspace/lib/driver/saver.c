@@ -2,6 +2,7 @@
 /* The thread of a saver shares nothing with the reader: it has its own socket and sessions. */
 #include <errno.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -187,12 +188,20 @@ static int saver_report(struct saver *s)
 	return rc;
 }
 
-static void *saver_run(void *saver)
+static void saver_run(struct saver *s)
 {
-	struct saver *s = saver;
-
 	s->error = s->sessions ? saver_save(s) : saver_report(s);
 	__atomic_store_n(&s->finished, true, __ATOMIC_RELEASE);
+}
+
+/* With inherited real-time priority, a save would keep the handle and the journal off its CPU. */
+static void *saver_thread(void *saver)
+{
+	const int policy = sched_getscheduler(0);
+
+	if (policy == SCHED_FIFO || policy == SCHED_RR)
+		pthread_setschedparam(pthread_self(), SCHED_OTHER, &(struct sched_param){ 0 });
+	saver_run(saver);
 	return NULL;
 }
 
@@ -218,7 +227,7 @@ static void saver_start(struct saver *s)
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &before);
 	s->pid = getpid();
-	if (pthread_create(&s->thread, NULL, saver_run, s))
+	if (pthread_create(&s->thread, NULL, saver_thread, s))
 		s->pid = 0;
 	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	if (!s->pid)
