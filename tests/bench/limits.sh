@@ -102,6 +102,7 @@ limits=(
 	'latency-kv			.scenes.loops.p99 <= 5000'
 	'latency-kv-rt			.scenes.loops.median <= 400'
 	'latency-kv-rt			.scenes.loops.p99 <= 500'
+	'offer-freeze			.scenes.quiet.p99 <= 10000'
 	'offer-kv			.scenes.quiet.p99 <= 4000'
 	'offer-kv			.scenes.quiet.worst <= 12000'
 	'pause-kv			.pauses_ms|.[length/2|floor] <= 60'

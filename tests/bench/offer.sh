@@ -38,6 +38,11 @@ offer-save_run() {
 	SNAPSHOT_KIB=8192 offer_joined offer-save
 }
 
+# Its "freeze" writes them, as the manual advises.
+offer-freeze_run() {
+	FREEZE=1 SNAPSHOT_KIB=8192 offer_joined offer-freeze
+}
+
 # offer_puts NAME NODE: 1,000 Puts of 1 KB a second
 offer_puts() {
 	local scenes=quiet
