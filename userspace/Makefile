@@ -212,6 +212,10 @@ $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(kerne
 $(build)/tasks_test: $(build)/obj/tests/tasks_test.o $(here)kv/util/tasks.c
 	$(call say,CC)$(CC) $(filter-out -M%,$(flags)) $(LDFLAGS) -o $@ $^
 
+$(build)/admission_test: $(build)/obj/tests/admission_test.o $(here)kv/util/budget.c \
+		$(here)kv/util/fair_queue.c
+	$(call say,CC)$(CC) $(filter-out -M%,$(flags)) $(LDFLAGS) -o $@ $^
+
 $(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(internal)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
 

@@ -69,6 +69,29 @@ def renewal_and_short_put_pass_the_long_puts_before_them():
         assert all(call.result() for call in calls)
 
 
+def count_puts_before_a_short_one(count, size):
+    with Group(log_size="64M") as group, concurrent.futures.ThreadPoolExecutor() as pool:
+        server = group[1]
+        group.depose(1)
+        first = ask(server, "Range", key=b"bulk")["header"]["revision"] + 1
+        time.sleep(2.5)     # no short entry keeps the window of pieces in force
+        group.cut(1)
+        calls = begin_puts(Rpc(server.url), count, size)
+        has_taken(server, "Put", count)
+        put = pool.submit(server.call, "Put", key=b"short")
+        has_taken(server, "Put", count + 1)
+        group.heal(1)
+        assert all(call.result() for call in calls)
+        assert not server.refusals()
+        return put.result()["header"]["revision"] - first
+
+
+def short_put_waits_for_half_a_mib_of_another_connection():
+    for count, size in (10, 256_000), (200, 15_000):
+        before = count_puts_before_a_short_one(count, size)
+        assert before <= MIB // 2 // size + 2, (size, before)
+
+
 def short_put_passes_the_pieces_of_a_long_one():
     with Group() as group, concurrent.futures.ThreadPoolExecutor() as pool:
         server, calls = group[1], []
@@ -257,6 +280,7 @@ def watchers_over_http1_get_a_revision_that_exceeds_the_buffers():
 
 ktap.run([burst_of_long_puts_may_take_longer_than_the_timeout,
           renewal_and_short_put_pass_the_long_puts_before_them, flood_of_renewals_is_answered,
+          short_put_waits_for_half_a_mib_of_another_connection,
           short_put_passes_the_pieces_of_a_long_one,
           long_put_that_ends_between_its_pieces_holds_up_no_other,
           short_put_passes_long_ones_that_are_compressed,

@@ -4,11 +4,13 @@
  * applied. If its outcome is not known, the client gets "request timed out" (E12).
  *
  * The log keeps the order of its values. So commands wait here, in a queue for their kind, and a
- * renewal has only few bytes ahead of it.
+ * renewal has only few bytes ahead of it. Within a queue, the connections take turns.
  */
 #include <stdlib.h>
 
 #include "server.h"
+#include "util/budget.h"
+#include "util/fair_queue.h"
 
 #define VALUE_MAX	(PAXOS_VALUE_MAX - sizeof(TOPIC))
 #define PIECE_MAX	(VALUE_MAX - VALUE_HEAD - PIECE_HEAD)
@@ -16,6 +18,7 @@
 
 struct command {
 	TAILQ_ENTRY(command) link;
+	struct fair_item turn;
 	struct call *call;	/* NULL = no client waits for it */
 	enum errand *errand;
 	outcome_cb then;	/* NULL = there is none, or it was called */
@@ -39,8 +42,10 @@ struct command {
 struct queue {
 	TAILQ_HEAD(, command) commands;
 	size_t slots;		/* its share of PAXOSNL_IN_FLIGHT */
-	struct command *next;	/* no earlier command is due */
-	struct command *sending;	/* its further pieces wait for the window; NULL = none */
+	struct fair_queue *fresh;	/* the commands that have not had their turn */
+	struct command *next;	/* no earlier command is due for another attempt */
+	struct command *sending;	/* its further pieces wait for room; NULL = none */
+	struct budget budget;
 	size_t flying;		/* values */
 	size_t flying_bytes;	/* of their commands */
 	uint64_t moved_at;	/* the log has last taken a command, or had no need to */
@@ -50,11 +55,15 @@ struct queue {
 
 enum { URGENT, SHORT, LONG, QUEUES };
 
+#define QUEUE(i, slots)	{ TAILQ_HEAD_INITIALIZER(queues[i].commands), slots, &fresh[i] }
+
+static struct fair_queue fresh[QUEUES];
+
 /* One slot is left for the values of scrub.c. */
 static struct queue queues[QUEUES] = {
-	{ TAILQ_HEAD_INITIALIZER(queues[URGENT].commands), PAXOSNL_IN_FLIGHT / 4 - 1 },
-	{ TAILQ_HEAD_INITIALIZER(queues[SHORT].commands), PAXOSNL_IN_FLIGHT / 8 * 5 },
-	{ TAILQ_HEAD_INITIALIZER(queues[LONG].commands), PAXOSNL_IN_FLIGHT / 8 },
+	QUEUE(URGENT, PAXOSNL_IN_FLIGHT / 4 - 1),
+	QUEUE(SHORT, PAXOSNL_IN_FLIGHT / 8 * 5),
+	QUEUE(LONG, PAXOSNL_IN_FLIGHT / 8),
 };
 
 /* U1: "apply" decides by the caller. A value of format 1 has none. */
@@ -75,6 +84,7 @@ static struct command *command_new(struct call *call, const Kv__Entry *entry)
 	size_t length = kv__entry__get_packed_size(entry);
 	const bool urgent = !call || entry->is_case == KV__ENTRY__IS_RENEW;
 	struct queue *q = &queues[urgent ? URGENT : length > CALL_SHORT ? LONG : SHORT];
+	const int owner = !urgent && call->conn ? call->conn->source.fd : 0;
 	Kv__Entry signed_entry = *entry;
 	struct command *c;
 	Kv__Caller caller;
@@ -92,10 +102,16 @@ static struct command *command_new(struct call *call, const Kv__Entry *entry)
 	if (call)
 		call_hold(call);
 	TAILQ_INSERT_TAIL(&q->commands, c, link);
+	fair_add(q->fresh, &c->turn, (unsigned int)owner);
 	server.counts.commands++;
-	q->next = q->next ? : c;
 	server.has_work = true;
 	return c;
+}
+
+/* The time in a queue counts only while that queue stands still. */
+static uint64_t deadline_of(const struct command *c)
+{
+	return c->deadline ? : MAX(c->arrived, c->queue->moved_at) + REQUEST_TIME;
 }
 
 static void add_from(unsigned int origin, struct call *call, const Kv__Entry *entry,
@@ -109,6 +125,8 @@ static void add_from(unsigned int origin, struct call *call, const Kv__Entry *en
 	if (entry->is_case == KV__ENTRY__IS_SERVER && entry->server->clock) {
 		TAILQ_REMOVE(&c->queue->commands, c, link);
 		TAILQ_INSERT_HEAD(&c->queue->commands, c, link);
+		fair_cancel(c->queue->fresh, &c->turn);
+		c->deadline = deadline_of(c);
 		c->queue->next = c;
 	}
 	c->origin = origin;
@@ -167,6 +185,7 @@ static void command_free_if_done(struct command *c)
 		c->queue->next = TAILQ_NEXT(c, link);
 	if (c->errand)
 		*c->errand = c->applied ? ERRAND_APPLIED : ERRAND_IDLE;
+	fair_cancel(c->queue->fresh, &c->turn);
 	TAILQ_REMOVE(&c->queue->commands, c, link);
 	server.counts.commands--;
 	server.counts.failed_commands += !c->applied;
@@ -226,12 +245,26 @@ static void pause_after(const struct command *c, const char *why)
 	c->queue->paused = true;
 }
 
-static void value_done(struct command *c)
+static bool is_whole(const struct command *c)
 {
+	return VALUE_HEAD + c->length <= VALUE_MAX;
+}
+
+/* The bytes of the entry in its last value. */
+static size_t last_bytes(const struct command *c)
+{
+	return is_whole(c) ? c->length : (c->length - 1) % PIECE_MAX + 1;
+}
+
+static void value_done(struct command *c, size_t bytes)
+{
+	struct queue *q = c->queue;
+
 	if (!--c->flying)
-		c->queue->flying_bytes -= c->length;
-	c->queue->flying--;
-	server.has_work |= !!c->queue->next;
+		q->flying_bytes -= c->length;
+	q->flying--;
+	budget_note_done(&q->budget, bytes, server.now, reads_recent_trip());
+	server.has_work |= q->next || q->sending || fair_first(q->fresh);
 	command_free_if_done(c);
 }
 
@@ -249,7 +282,7 @@ static void piece_done(const struct paxosnl_receipt *receipt, void *command)
 	}
 	window_note_done();
 	server.has_work = true;
-	value_done(c);
+	value_done(c, PIECE_MAX);
 }
 
 static void command_done(const struct paxosnl_receipt *receipt, void *command)
@@ -258,20 +291,21 @@ static void command_done(const struct paxosnl_receipt *receipt, void *command)
 		pause_after(command, receipt->why);
 	else
 		command_end(command, ERR_TIMEOUT);
-	value_done(command);
+	value_done(command, last_bytes(command));
 }
 
-static void value_begun(struct command *c)
+static void value_begun(struct command *c, size_t bytes)
 {
 	if (!c->flying++)
 		c->queue->flying_bytes += c->length;
 	c->queue->flying++;
+	budget_note_sent(&c->queue->budget, bytes);
 }
 
 static void rise_done(const struct paxosnl_receipt *receipt, void *command)
 {
 	(void)receipt;
-	value_done(command);
+	value_done(command, 0);
 }
 
 static bool asks_for_rise(const struct command *c)
@@ -298,7 +332,7 @@ static bool submit_rise(struct command *c)
 	if (paxosnl_log_submit(server.log, TOPIC, value.data, value.length, rise_done, c))
 		pause_after(c, paxosnl_log_error(server.log));
 	else
-		value_begun(c);
+		value_begun(c, 0);
 	buffer_free(&value);
 	return c->flying;
 }
@@ -313,7 +347,7 @@ static bool submit_value(struct command *c, uint8_t *value, size_t length, bool 
 		pause_after(c, paxosnl_log_error(server.log));
 		return false;
 	}
-	value_begun(c);
+	value_begun(c, last ? last_bytes(c) : PIECE_MAX);
 	return true;
 }
 
@@ -331,11 +365,16 @@ static bool submit_piece(struct command *c, bool last)
 	return submit_value(c, value, VALUE_HEAD + PIECE_HEAD + length, last);
 }
 
-/* The last piece needs no room in the window, because its time includes "apply". */
+/*
+ * The last piece needs no room in the window, because its time includes "apply". A single command
+ * is no backlog, and the budget would only cost it a round trip.
+ */
 static void submit_pieces(struct command *c)
 {
+	const bool alone = c == TAILQ_FIRST(&c->queue->commands) && !TAILQ_NEXT(c, link);
+
 	while (c->length - c->sent > PIECE_MAX) {
-		if (!window_is_open())
+		if (!window_is_open() || !(alone || budget_is_open(&c->queue->budget)))
 			return;
 		if (!submit_piece(c, false))
 			return stop_pieces(c);
@@ -355,10 +394,20 @@ static void begin_pieces(struct command *c)
 	submit_pieces(c);
 }
 
-/* The time in a queue counts only while that queue stands still. */
-static uint64_t deadline_of(const struct command *c)
+/* Further attempts go first, so that the commands of a connection keep their order. */
+static struct command *first_due(struct queue *q)
 {
-	return c->deadline ? : MAX(c->arrived, c->queue->moved_at) + REQUEST_TIME;
+	struct fair_item *turn = fair_first(q->fresh);
+
+	while (q->next && (q->next->flying || !q->next->deadline))
+		q->next = TAILQ_NEXT(q->next, link);
+	return q->next ? : turn ? container_of(turn, struct command, turn) : NULL;
+}
+
+static bool has_room_for(const struct queue *q, const struct command *c)
+{
+	return q->flying_bytes < FLYING_BYTES && budget_is_open(&q->budget) &&
+	       q->flying + c->length / PIECE_MAX + asks_for_rise(c) < q->slots;
 }
 
 static bool queue_submit(struct queue *q)
@@ -368,24 +417,24 @@ static bool queue_submit(struct queue *q)
 
 	if (q->sending && !q->paused)
 		submit_pieces(q->sending);
-	while (q->next && !q->sending && !q->paused && q->flying_bytes < FLYING_BYTES &&
-	       q->flying + q->next->length / PIECE_MAX + asks_for_rise(q->next) < q->slots) {
-		c = q->next;
-		q->next = TAILQ_NEXT(c, link);
-		if (c->flying)
-			continue;
+	while (!q->sending && !q->paused && (c = first_due(q)) && has_room_for(q, c)) {
+		if (c == q->next)
+			q->next = TAILQ_NEXT(c, link);
+		else
+			fair_take(q->fresh);
 		c->deadline = deadline_of(c);
 		if (c->call && c->call->ended) {
 			command_end(c, ERR_NONE);
 			command_free_if_done(c);
 		} else if (asks_for_rise(c) && !submit_rise(c)) {
 			break;
-		} else if (VALUE_HEAD + c->length <= VALUE_MAX) {
+		} else if (is_whole(c)) {
 			submit_value(c, c->value, VALUE_HEAD + c->length, true);
 		} else {
 			begin_pieces(c);
 		}
 	}
+	budget_end_burst(&q->budget, server.now);
 	return q->flying > before;
 }
 
@@ -457,6 +506,7 @@ void commands_abandon(void)
 		}
 		q->flying = 0;
 		q->flying_bytes = 0;
+		q->budget = (struct budget){ 0 };
 		q->sending = NULL;
 	}
 	window_abandon();

@@ -11,6 +11,7 @@
 
 #define BARRIERS_MAX	16	/* in flight; a channel of the module takes no more */
 #define BARRIERS_BURST	4	/* so many begin at once, and further ones are paced */
+#define RECENT_TRIPS	4
 #define PACE_MIN	(SECOND / 2000)
 #define TURN_VISITS	4096	/* after which the reads wait for the next turn of the loop */
 #define AT_ONCE_VISITS	256	/* after which a serializable read queues like the others */
@@ -38,6 +39,7 @@ static struct barrier flying[BARRIERS_MAX];
 static unsigned int n_flying;
 static uint64_t round_trip, paced_until;
 static uint64_t shortest_trip = UINT64_MAX;	/* under the present leader */
+static uint64_t recent_trips[RECENT_TRIPS];
 static uint64_t wanted, begun, reached, reported;
 static bool paused;	/* until the next tick, after a failure */
 
@@ -99,10 +101,22 @@ static void read_end(struct read *r, read_cb cb)
 /* A round trip includes the steps that have run meanwhile, so only the shortest shows the path. */
 static void note_trip(uint64_t time)
 {
+	static unsigned int trips;
 	static uint32_t leader;
 
+	recent_trips[trips++ % RECENT_TRIPS] = time;
 	shortest_trip = leader == server.info.leader ? MIN(shortest_trip, time) : time;
 	leader = server.info.leader;
+}
+
+uint64_t reads_recent_trip(void)
+{
+	uint64_t least = UINT64_MAX;
+	size_t i;
+
+	for (i = 0; i < RECENT_TRIPS; i++)
+		least = MIN(least, recent_trips[i] ? : round_trip);
+	return least;
 }
 
 static void barrier_done(const struct paxosnl_receipt *receipt, void *slot)

@@ -278,6 +278,8 @@ int reads_wait_time(void);
 bool reads_confirmed(uint64_t *silence);
 /* Does a read wait for a barrier that is likely to pass within so many us? */
 bool reads_expect_barrier(uint64_t within);
+/* The shortest time of the last few barriers. */
+uint64_t reads_recent_trip(void);
 bool reads_can_serve(void);
 void reads_serve(void);
 /* Counts the work for an answer against this turn of the loop. */
