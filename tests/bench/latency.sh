@@ -86,7 +86,8 @@ latency_row() {
 		commits: first(.[]).commits, scenes: map_values(({ median: .latency_instructions,
 			p99: .latency_p99_instructions, p999: .latency_p999_instructions,
 			worst: .latency_max_instructions } |
-			map_values(. / 1000 | round)) + { instructions_per_commit }) }' /tmp/scenes
+			map_values(. / 1000 | round)) + { instructions_per_commit } +
+			({ bulk_rate } | map_values(values))) }' /tmp/scenes
 }
 
 # latency-joined: the group of "cluster join", with the service and an application at each node.

@@ -165,6 +165,15 @@ limits=(
 	'mixed(-scrub)?			.scenes.list_cold.median <= 235000'
 	'mixed-scrub			.scrubbing >= 0.8'
 
+	# A short write passes a bulk writer, which keeps its rate.
+	'bulk-append			[.scenes[].median]|max <= 100000'
+	'bulk-append			[.scenes[].p99]|max <= 140000'
+	'bulk-append			[.scenes[].bulk_rate]|min >= 6800000'
+	'bulk-puts			[.scenes[].median]|max <= 120000'
+	'bulk-puts			[.scenes[].p99]|max <= 280000'
+	'bulk-puts			[.scenes[].bulk_rate]|min >= 6000000'
+	'bulk-puts/bulk-puts-etcd	.scenes.leader.median <= 0.2'
+
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
 
@@ -213,7 +222,7 @@ check_limits() {
 				skip "$name: $figure" 'not the default COUNT, MTU and KERNEL'
 				continue
 			fi
-			[[ $got != null || $row != @(clients-*|mixed*) || -z ${SCENES:-} ]] || continue
+			[[ $got != null || $row != @(clients-*|mixed*|bulk-*) || -z ${SCENES:-} ]] || continue
 			[[ $got == [0-9]* ]] && awk "BEGIN { exit !($got $relation $bound) }"
 			status=$?
 			[ $status = 0 ] || missed=1

@@ -18,7 +18,8 @@ title='
 		map("\(.key) \(.value | "\(.median) / \(.p99) / \(.worst)")") | join(", "))
 	elif .scenes then
 		"\(.system), median / 99 % / 99.9 % / worst in us: " + (.scenes | to_entries |
-		map("\(.key) \(.value | "\(.median) / \(.p99) / \(.p999) / \(.worst)")") |
+		map("\(.key) \(.value | "\(.median) / \(.p99) / \(.p999) / \(.worst)" +
+			if .bulk_rate then " beside \(.bulk_rate) bytes a second" else "" end)") |
 		join(", ")) + "; the floor is \(.floor_us)"
 	elif .pauses_ms then
 		"\(.system), heartbeat \(.heartbeat_ms) ms, timeout \(.timeout_ms) ms: " +

@@ -11,9 +11,14 @@
 
 #define DISKS		3
 #define PAGES		(SZ_1G / PAGE_SIZE)
-#define NS_PER_BYTE	2	/* the bytes of all requests pass one queue, at 500 MB/s */
 #define TRANSFER_US	50
-#define FLUSH_US	1000
+
+/* The bytes of all requests pass one queue, by default at 500 MB/s. */
+static unsigned int ns_per_byte = 2;
+module_param(ns_per_byte, uint, 0644);
+
+static unsigned int flush_us = 1000;
+module_param(flush_us, uint, 0644);
 
 /**
  * struct cached - a disk
@@ -73,11 +78,11 @@ static blk_status_t start_request(struct blk_mq_hw_ctx *hctx, const struct blk_m
 		at += v.bv_len;
 	}
 	blk_mq_start_request(rq);
-	c->idle_at = max(c->idle_at, ktime_get()) + NS_PER_BYTE * blk_rq_bytes(rq);
+	c->idle_at = max(c->idle_at, ktime_get()) + ns_per_byte * blk_rq_bytes(rq);
 	hrtimer_init(timer, CLOCK_MONOTONIC, HRTIMER_MODE_ABS);
 	timer->function = complete_request;
 	hrtimer_start(timer,
-		      ktime_add_us(c->idle_at, req_op(rq) == REQ_OP_FLUSH ? FLUSH_US : TRANSFER_US),
+		      ktime_add_us(c->idle_at, req_op(rq) == REQ_OP_FLUSH ? flush_us : TRANSFER_US),
 		      HRTIMER_MODE_ABS);
 	return BLK_STS_OK;
 }

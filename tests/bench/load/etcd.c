@@ -30,7 +30,7 @@
 #define FRAME_HEAD	9
 #define WINDOW		65535
 #define STRIDE		7919	/* a prime */
-#define SHORT_MAX	1024	/* a Put with a longer value must be alone in flight */
+#define SHORT_MAX	1024	/* a Put with a longer value waits for its windows */
 #define PUT_MAX		1200	/* room for a short Put, frames included */
 #define FRAME_MAX	16384
 #define STREAMS		1021	/* a prime above the number of streams in flight */
@@ -67,6 +67,9 @@ static size_t n_in;
 static size_t parsed;
 /* The streams that have had a DATA frame. Under load, etcd interleaves its answers. */
 static uint32_t answered[STREAMS];
+/* The Puts that have completed while a long one waited for its windows. */
+static uint64_t early[STREAMS + TARGET_MANY];
+static unsigned int n_early;
 
 static uint8_t *frame(uint8_t *to, uint32_t length, uint8_t type, uint8_t flags, uint32_t stream)
 {
@@ -209,17 +212,23 @@ static uint8_t *put(uint8_t *to, uint64_t number, unsigned int bytes)
 	return end;
 }
 
-static unsigned int etcd_reap_until(uint64_t done[TARGET_MANY], uint64_t until);
+static unsigned int read_answers(uint64_t done[TARGET_MANY], uint64_t until);
 
 /* Wait until the long Put may send a frame, and return its greatest length. */
 static int64_t await_windows(void)
 {
-	uint64_t done[TARGET_MANY];
+	bool has_read_all = false;
 
 	while (window <= 0 || stream_window + long_credit <= 0) {
-		clock_await(fd, UINT64_MAX);
-		if (etcd_reap_until(done, clock_now()))
-			die("a long Put is not alone");
+		unsigned int n;
+
+		if (n_early > STREAMS)
+			die("too many long Puts are in flight");
+		if (has_read_all)
+			clock_await(fd, UINT64_MAX);
+		n = read_answers(early + n_early, clock_now());
+		n_early += n;
+		has_read_all = n < TARGET_MANY;
 	}
 	return MIN(FRAME_MAX, MIN(window, stream_window + long_credit));
 }
@@ -354,7 +363,7 @@ static bool receive(uint64_t until)
 	return true;
 }
 
-static unsigned int etcd_reap_until(uint64_t done[TARGET_MANY], uint64_t until)
+static unsigned int read_answers(uint64_t done[TARGET_MANY], uint64_t until)
 {
 	unsigned int n = 0;
 
@@ -372,6 +381,17 @@ static unsigned int etcd_reap_until(uint64_t done[TARGET_MANY], uint64_t until)
 		if (handle(head, length, &stream))
 			done[n++] = stream / 2;
 	}
+	return n;
+}
+
+static unsigned int etcd_reap_until(uint64_t done[TARGET_MANY], uint64_t until)
+{
+	const unsigned int n = MIN(n_early, TARGET_MANY);
+
+	if (!n)
+		return read_answers(done, until);
+	n_early -= n;
+	memcpy(done, early + n_early, n * sizeof(*done));
 	return n;
 }
 
