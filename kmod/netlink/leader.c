@@ -49,13 +49,16 @@ static int put_followed(struct sk_buff *skb, u64 ballot, u8 relay)
 static noinline int put_survey(struct sk_buff *skb, struct paxos_group *group)
 {
 	struct paxos_costs costs;
+	u32 trip, candidate;
 	bool known;
-	u32 trip;
 
 	spin_lock_bh(&group->lock);
 	trip = paxos_survey_longest_trip(&group->core);
 	known = paxos_survey_costs(&group->core, &costs);
+	candidate = paxos_survey_candidate(&group->core, paxos_timer_now());
 	spin_unlock_bh(&group->lock);
+	if (candidate && nla_put_u32(skb, PAXOS_A_LEADER_CANDIDATE, candidate))
+		return -EMSGSIZE;
 	if (trip && nla_put_u32(skb, PAXOS_A_LEADER_ROUND_TRIP, trip))
 		return -EMSGSIZE;
 	if (!known)
@@ -134,6 +137,8 @@ int paxos_nl_leader_offer_doit(struct sk_buff *skb, struct genl_info *info)
 
 	if (info->attrs[PAXOS_A_LEADER_PRIORITY])
 		event.offer.priority = (u8)nla_get_u32(info->attrs[PAXOS_A_LEADER_PRIORITY]);
+	if (info->attrs[PAXOS_A_LEADER_CANDIDATE])
+		event.offer.candidate = (u8)nla_get_u32(info->attrs[PAXOS_A_LEADER_CANDIDATE]);
 	event.offer.drain = info->attrs[PAXOS_A_LEADER_DRAIN];
 	return paxos_nl_step(info, &event) ? :
 	       paxos_nl_reply(info, LEADER_SIZE, PAXOS_CMD_LEADER_OFFER, put_leader);
@@ -145,6 +150,13 @@ int paxos_nl_leader_abstain_doit(struct sk_buff *skb, struct genl_info *info)
 
 	if (info->attrs[PAXOS_A_LEADER_DURATION])
 		event.abstain = nla_get_u32(info->attrs[PAXOS_A_LEADER_DURATION]);
+	return paxos_nl_step(info, &event);
+}
+
+int paxos_nl_leader_expect_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_EXPECT };
+
 	return paxos_nl_step(info, &event);
 }
 

@@ -326,11 +326,12 @@ static const struct nla_policy paxos_entry_restore_nl_policy[PAXOS_A_ENTRY_VALUE
 };
 
 /* PAXOS_CMD_LEADER_OFFER - do */
-static const struct nla_policy paxos_leader_offer_nl_policy[PAXOS_A_LEADER_DRAIN + 1] = {
+static const struct nla_policy paxos_leader_offer_nl_policy[PAXOS_A_LEADER_CANDIDATE + 1] = {
 	[PAXOS_A_LEADER_GROUP_ID] = { .type = NLA_U32, },
 	[PAXOS_A_LEADER_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 	[PAXOS_A_LEADER_PRIORITY] = NLA_POLICY_MAX(NLA_U32, 255),
 	[PAXOS_A_LEADER_DRAIN] = { .type = NLA_FLAG, },
+	[PAXOS_A_LEADER_CANDIDATE] = NLA_POLICY_MAX(NLA_U32, 255),
 };
 
 /* PAXOS_CMD_LEADER_ABSTAIN - do */
@@ -352,8 +353,14 @@ static const struct nla_policy paxos_group_clear_nl_policy[PAXOS_A_GROUP_NAME + 
 	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 };
 
+/* PAXOS_CMD_LEADER_EXPECT - do */
+static const struct nla_policy paxos_leader_expect_nl_policy[PAXOS_A_LEADER_GROUP_NAME + 1] = {
+	[PAXOS_A_LEADER_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_LEADER_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+};
+
 /* Ops table for paxos */
-const struct genl_ops paxos_nl_ops[38] = {
+const struct genl_ops paxos_nl_ops[39] = {
 	{
 		.cmd		= PAXOS_CMD_GROUP_GET,
 		.doit		= paxos_nl_group_get_doit,
@@ -598,7 +605,7 @@ const struct genl_ops paxos_nl_ops[38] = {
 		.cmd		= PAXOS_CMD_LEADER_OFFER,
 		.doit		= paxos_nl_leader_offer_doit,
 		.policy		= paxos_leader_offer_nl_policy,
-		.maxattr	= PAXOS_A_LEADER_DRAIN,
+		.maxattr	= PAXOS_A_LEADER_CANDIDATE,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 	{
@@ -620,6 +627,13 @@ const struct genl_ops paxos_nl_ops[38] = {
 		.doit		= paxos_nl_group_clear_doit,
 		.policy		= paxos_group_clear_nl_policy,
 		.maxattr	= PAXOS_A_GROUP_NAME,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_LEADER_EXPECT,
+		.doit		= paxos_nl_leader_expect_doit,
+		.policy		= paxos_leader_expect_nl_policy,
+		.maxattr	= PAXOS_A_LEADER_GROUP_NAME,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 };

@@ -197,6 +197,8 @@ static int put_leader(struct sk_buff *skb, const struct paxos_note *note)
 {
 	if (note->trip && nla_put_u32(skb, PAXOS_A_LEADER_ROUND_TRIP, note->trip))
 		return -EMSGSIZE;
+	if (note->expected && nla_put_flag(skb, PAXOS_A_LEADER_EXPECTED))
+		return -EMSGSIZE;
 	if (note->successor)
 		return nla_put_u32(skb, PAXOS_A_LEADER_SUCCESSOR, note->successor);
 	if (!note->node)

@@ -177,6 +177,60 @@ static void leader_does_not_resign_to_a_silenced_voter(struct kunit *test)
 	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->grant.ballot, 0);
 }
 
+static int expect_lead(struct cluster *c, u8 node)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_EXPECT };
+
+	cluster_do(c, node, &ev);
+	return ev.error;
+}
+
+/* Node 2 gets a resignation of node 1. Does it tell its candidate that this was expected? */
+static bool is_expected(struct cluster *c, u8 successor)
+{
+	struct paxos_core *core = cluster_core(c, 2);
+	struct paxos_msg msg = { .type = PAXOS_WIRE_HEARTBEAT };
+	const struct paxos_note *note;
+
+	msg.heartbeat.ballot = core->leader.last_ballot;
+	msg.heartbeat.number = core->leader.number + 1;
+	cluster_receive(c->node[1], 1, &msg);
+	msg.heartbeat.number++;
+	msg.heartbeat.resign = true;
+	msg.heartbeat.successor = successor;
+	cluster_receive(c->node[1], 1, &msg);
+	note = cluster_note(c->node[1], PAXOS_NOTE_LEADER, 0);
+	KUNIT_ASSERT_TRUE(c->test, note && note->successor == successor);
+	return note->expected;
+}
+
+static void expectation_counts_once_and_only_for_this_node(struct kunit *test)
+{
+	struct cluster *c = new_group(test);
+
+	KUNIT_EXPECT_FALSE(test, is_expected(c, 2));
+	KUNIT_EXPECT_EQ(test, expect_lead(c, 2), 0);
+	KUNIT_EXPECT_FALSE(test, is_expected(c, 3));
+	KUNIT_EXPECT_TRUE(test, is_expected(c, 2));
+	KUNIT_EXPECT_FALSE(test, is_expected(c, 2));
+}
+
+static void node_that_cannot_lead_expects_nothing(struct kunit *test)
+{
+	struct paxos_event abstain = { .type = PAXOS_EVENT_ABSTAIN, .abstain = 500 };
+	struct paxos_event no_placement = { .type = PAXOS_EVENT_OFFER, .offer.candidate = 4 };
+	struct cluster *c = new_group(test);
+
+	cluster_do(c, 2, &abstain);
+	KUNIT_EXPECT_EQ(test, expect_lead(c, 2), -EBUSY);
+	fill_log(c, 3);
+	KUNIT_EXPECT_EQ(test, expect_lead(c, 3), -EBUSY);
+	cluster_pass(c, 3500);
+	KUNIT_EXPECT_EQ(test, expect_lead(c, 2), -ESRCH);
+	cluster_do(c, 2, &no_placement);
+	KUNIT_EXPECT_EQ(test, expect_lead(c, 2), 0);
+}
+
 static void set_trip(struct paxos_peer *peer, u16 ms)
 {
 	peer->flow.rtt.sampled = true;
@@ -270,6 +324,8 @@ static struct kunit_case survey_cases[] = {
 	KUNIT_CASE(answer_of_a_near_voter_is_not_renewed),
 	KUNIT_CASE(idle_group_renews_no_answers),
 	KUNIT_CASE(leader_does_not_resign_to_a_silenced_voter),
+	KUNIT_CASE(expectation_counts_once_and_only_for_this_node),
+	KUNIT_CASE(node_that_cannot_lead_expects_nothing),
 	KUNIT_CASE(successor_is_chosen_by_its_cost_or_else_by_its_distance),
 	KUNIT_CASE(successor_that_declines_comes_after_its_equals),
 	KUNIT_CASE(paths_are_reported_only_to_a_leader_with_the_feature),

@@ -1323,6 +1323,18 @@ attribute-sets:
           One u32 for each node id, with the mean microseconds that the recent writes and reads
           would take if that voter led. It is 0 if that is not known, as at a follower. Present
           together with costs.
+      -
+        name: candidate
+        type: u32
+        checks:
+          max: 255
+        doc: >-
+          Priority in elections of the candidate at this node; absent if none runs. In
+          leader-offer, it defaults to the attribute priority.
+      -
+        name: expected
+        type: flag
+        doc: In leader-ntf, the successor is this node, and leader-expect has announced that.
   -
     name: barrier
     name-prefix: paxos-a-barrier-
@@ -2138,6 +2150,7 @@ operations:
             - behind
             - loaded
             - latencies
+            - candidate
       dump:
         reply: *leader-reply
     -
@@ -2176,6 +2189,7 @@ operations:
           - ballot
           - successor
           - round-trip
+          - expected
     -
       name: barrier
       doc: >-
@@ -2434,6 +2448,7 @@ operations:
             - group-name
             - priority
             - drain
+            - candidate
         reply: *leader-reply
     -
       name: leader-abstain
@@ -2475,6 +2490,19 @@ operations:
           attributes:
             - id
             - name
+    -
+      name: leader-expect
+      doc: >-
+        Announce that the leader will resign to this node within 10 seconds. The candidate then
+        takes over at once, whatever its priority. ESRCH means that no candidate runs, and EBUSY
+        that the node is being rebuilt or has no room in its log.
+      attribute-set: leader
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
 
 mcast-groups:
   list:

@@ -314,6 +314,19 @@ static void successor_prepares_at_once_unless_its_priority_is_low(void)
 	check(e.phase == ELECTION_ASKING);
 }
 
+static void expects_the_lead(void)
+{
+	step((struct election_event){ .type = ELECTION_LEADER, .successor = 1, .expected = true });
+}
+
+static void chosen_successor_prepares_at_once_whatever_its_priority(void)
+{
+	begin(1);
+	leader(BALLOT(1, 2));
+	expects_the_lead();
+	check(e.phase == ELECTION_PREPARING && did(ELECTION_GET));
+}
+
 static void other_candidate_leaves_time_for_the_successor(void)
 {
 	uint64_t seed;
@@ -935,6 +948,24 @@ static void resigned_leader_waits(void)
 	check(e.phase == ELECTION_RESIGNED);
 }
 
+static void resigned_leader_returns_only_if_it_is_chosen(void)
+{
+	leads();
+	step((struct election_event){
+		.type = ELECTION_ENDED,
+		.ended = { BALLOT(2, 1), PAXOS_GRANT_RESIGNED, 0 },
+	});
+	leader(BALLOT(3, 2));
+	step((struct election_event){ .type = ELECTION_LEADER, .successor = 1 });
+	check(e.phase == ELECTION_RESIGNED);
+	leader(BALLOT(4, 3));
+	expects_the_lead();
+	check(e.phase == ELECTION_PREPARING && did(ELECTION_GET)->ballot == BALLOT(4, 3));
+	step((struct election_event){ .type = ELECTION_RESIGN });
+	expects_the_lead();
+	check(e.phase == ELECTION_RESIGNED);
+}
+
 static void stalled_leader_waits(void)
 {
 	leads();
@@ -1006,6 +1037,7 @@ int main(void)
 	run(lower_priority_waits_longer);
 	run(round_trip_widens_each_step_of_priority);
 	run(successor_prepares_at_once_unless_its_priority_is_low);
+	run(chosen_successor_prepares_at_once_whatever_its_priority);
 	run(other_candidate_leaves_time_for_the_successor);
 	run(old_and_new_voters_wait_for_a_leader_that_stays);
 	run(voters_that_switch_late_do_not_end_phase_1);
@@ -1031,6 +1063,7 @@ int main(void)
 	run(vote_above_the_ballot_ends_election);
 	run(outbid_leader_backs_off);
 	run(resigned_leader_waits);
+	run(resigned_leader_returns_only_if_it_is_chosen);
 	run(stalled_leader_waits);
 	run(vote_above_two_windows_ends_election);
 	run(lost_events_cause_a_new_look);

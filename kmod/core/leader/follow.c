@@ -23,6 +23,7 @@ static void tell_leader(struct paxos_core *core, u64 ballot, u8 successor, struc
 	note->node = ballot ? (u8)paxos_ballot_node(ballot) : 0;
 	note->ballot = ballot;
 	note->successor = successor;
+	note->expected = paxos_survey_take_expected(core, successor);
 	note->trip = paxos_survey_longest_trip(core);
 }
 

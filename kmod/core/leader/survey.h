@@ -24,6 +24,9 @@ struct paxos_costs {
 
 void paxos_survey_offer(struct paxos_core *core, const struct paxos_event *ev);
 void paxos_survey_abstain(struct paxos_core *core, const struct paxos_event *ev);
+u8 paxos_survey_candidate(const struct paxos_core *core, u64 now);
+void paxos_survey_expect(struct paxos_core *core, struct paxos_event *ev);
+bool paxos_survey_take_expected(struct paxos_core *core, u8 successor);
 void paxos_survey_used(struct paxos_core *core);
 void paxos_survey_heartbeat(struct paxos_core *core, u8 from, bool missed);
 void paxos_survey_tick(struct paxos_core *core, struct paxos_outbox *ob);

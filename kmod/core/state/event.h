@@ -40,6 +40,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_ENCRYPT,	/* change the setting "encrypt" */
 	PAXOS_EVENT_OFFER,	/* a candidate reports that it runs */
 	PAXOS_EVENT_ABSTAIN,	/* this node must not be handed the lead for a while */
+	PAXOS_EVENT_EXPECT,	/* the leader is about to resign to this node, by request */
 	PAXOS_EVENT_CLEAR,	/* the operator clears the mark of a divergence */
 };
 
@@ -72,7 +73,8 @@ enum paxos_event_type {
  * @hold: HOLD: enum paxos_hold
  * @grant: GRANT: lead with @ballot, beginning at instance @first; RENEW: owner and ballot
  * @successor: RESIGN: the voter that must lead next, 0 = the core chooses one
- * @offer: OFFER: see &paxos_survey.priority. With @drain, a leader measures once without its load.
+ * @offer: OFFER: see &paxos_survey.priority and &paxos_survey.candidate; @candidate 0 = @priority.
+ *	With @drain, a leader measures once without its load.
  * @abstain: ABSTAIN: for so many ms from now
  * @timing: TIMING: the new times in ms, each above 0
  * @submit: SUBMIT: a list of @count submissions, linked by their field @younger. The caller has set
@@ -168,6 +170,7 @@ struct paxos_event {
 		u8 successor;
 		struct {
 			u8 priority;
+			u8 candidate;
 			bool drain;
 		} offer;
 		u32 abstain;

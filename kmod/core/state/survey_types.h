@@ -50,6 +50,7 @@ struct paxos_clients {
  * struct paxos_survey - this node's part in the measurement
  * @offered_until: a candidate counts as running until this time
  * @abstains_until: this node must not be handed the lead until this time
+ * @expects_until: a resignation to this node counts as requested until this time
  * @used_until: the group counts as being in use until this time
  * @loaded_until: values have waited for a flow shortly before this time
  * @prefix: the decided prefix when the leader last looked for use
@@ -60,6 +61,7 @@ struct paxos_clients {
  * @round_at: time of the last round that this node has begun or heard of
  * @spacing: see &paxos_wire_ping.spacing, from that round
  * @priority: priority of the candidate, 0 = it takes no part in placement
+ * @candidate: its priority in elections, 0 = it takes no part in them
  * @compares: the leader begins rounds at the high rate
  * @drains: the leader sends no values until @due_at
  * @halved_at: time when @clients were last halved
@@ -70,6 +72,7 @@ struct paxos_clients {
 struct paxos_survey {
 	u64 offered_until;
 	u64 abstains_until;
+	u64 expects_until;
 	u64 used_until;
 	u64 loaded_until;
 	u64 prefix;
@@ -80,6 +83,7 @@ struct paxos_survey {
 	u64 round_at;
 	u16 spacing;
 	u8 priority;
+	u8 candidate;
 	bool compares;
 	bool drains;
 	u64 halved_at;

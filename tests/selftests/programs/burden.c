@@ -254,6 +254,8 @@ static void ask_rare(unsigned int member)
 	nlh = begin_raw(&socket, PAXOS_CMD_LEADER_ABSTAIN);
 	mnl_attr_put_u32(nlh, PAXOS_A_LEADER_DURATION, 1);
 	talk(socket, nlh);
+	nlh = begin_raw(&socket, PAXOS_CMD_LEADER_EXPECT);
+	talk(socket, nlh);
 	nlh = begin_raw(&socket, PAXOS_CMD_GROUP_CLEAR);
 	talk(socket, nlh);
 }

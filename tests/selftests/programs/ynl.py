@@ -148,8 +148,11 @@ def leads(first):
     nl.do('leader-ask', dict(GROUP))
     nl.do('leader-abstain', dict(GROUP, duration=1))
     nl.do('group-clear', {'name': GROUP['group-name']})
-    leader = nl.do('leader-offer', dict(GROUP, priority=10))
-    expect(f'offer {leader}', leader['ballot'] == number)
+    refused(errno.ESRCH, 'no candidate', 'leader-expect')
+    leader = nl.do('leader-offer', dict(GROUP, priority=10, candidate=9))
+    expect(f'offer {leader}', leader['ballot'] == number and leader['candidate'] == 9)
+    nl.do('leader-abstain', dict(GROUP))
+    nl.do('leader-expect', dict(GROUP))
     refused(errno.EAGAIN, 'another voter', 'leader-resign', successor=1)
     leader = nl.do('leader-get', dict(GROUP))
     expect(f'leader {leader}', leader['node'] == 1 and leader['ballot'] == number and

@@ -154,6 +154,7 @@ static void candidate_leader(struct paxosnl_candidate *c, uint64_t ballot)
 		.type = ELECTION_LEADER,
 		.leader = ballot,
 		.successor = c->events->successor,
+		.expected = c->events->expected,
 		.trip = 1000ull * c->events->round_trip,
 	});
 }
@@ -213,14 +214,14 @@ static int candidate_propose(struct paxosnl_candidate *c,
 /* Tell the kernel that this candidate runs, and hand the lead over if another voter is better. */
 static void candidate_place(struct paxosnl_candidate *c)
 {
-	const uint32_t priority = c->places && !c->machine.stop ? c->machine.priority : 0;
+	const uint32_t priority = c->machine.stop ? 0 : c->machine.priority;
 	const uint64_t now = nl_now();
 	struct placement_view view;
 	uint32_t to;
 
 	c->offer_at = now + PLACEMENT_PERIOD;
 	/* A module of an earlier release refuses the request. */
-	if (leader_offer(c->events, c->group, priority, c->placement.drain, &view))
+	if (leader_offer(c->events, c->group, priority, c->places, c->placement.drain, &view))
 		return;
 	view.leads &= election_leads(&c->machine);
 	to = placement_step(&c->placement, &view, now);

@@ -14,7 +14,8 @@
  * WAITING: the candidate backs off for a random time. The time is longer if the candidate has a low
  * priority, or has lost elections. The candidate also keeps waiting while another candidate makes
  * progress. A successor that the last leader has named skips ASKING and WAITING. If the leader has
- * named none, the voter with the next id skips the random time. Both need the highest priority.
+ * named none, the voter with the next id skips the random time. Both need the highest priority,
+ * unless an operator has chosen the successor.
  *
  * PREPARING: phase 1 of Paxos. The candidate gets a new ballot and prepares it for all instances
  * that may be open (undecided). It uses the value rule (P13) to merge the promises. When a quorum
@@ -50,9 +51,6 @@
  * may be too slow for the timeouts of the group. LOSSES_MAX limits the number of doublings.
  */
 #define LOSSES_MAX	6u
-
-/* After it resigned, a candidate begins no election for this many election timeouts. */
-#define RESIGNED_TIMEOUTS	10
 
 /*
  * The random part of a back-off is normally limited to four election timeouts. But on slow disks
@@ -503,6 +501,18 @@ static void election_handle_leader(struct election *e, uint64_t now, uint64_t ba
 	}
 }
 
+/* An operator's choice overrides a low priority, and the pause after a resignation. */
+static void election_take_over(struct election *e, uint64_t now, struct election_outbox *out)
+{
+	const bool backs_off = e->phase == ELECTION_ASKING || e->phase == ELECTION_WAITING;
+	const bool rests = e->phase == ELECTION_RESIGNED && !e->stop;
+
+	if (!backs_off && !rests)
+		return;
+	e->turn = ELECTION_ANY_TURN;
+	election_begin(e, now, out);
+}
+
 static void election_handle_ballot(struct election *e, const struct paxosnl_ballot *ballot,
 				   struct election_outbox *out)
 {
@@ -830,7 +840,7 @@ static void election_resign(struct election *e, uint64_t now,
 	election_drop_ballot(e, out);
 	election_enter_phase(e, now, ELECTION_RESIGNED);
 	if (!e->stop)
-		e->wake = now + RESIGNED_TIMEOUTS * e->group.timeout_max;
+		e->wake = now + ELECTION_RESIGNED_TIMEOUTS * e->group.timeout_max;
 }
 
 static void election_handle_end(struct election *e, uint64_t now, uint64_t ballot,
@@ -1065,6 +1075,8 @@ void election_step(struct election *e, uint64_t now,
 	case ELECTION_LEADER:
 		e->trip = event->trip;
 		election_handle_leader(e, now, event->leader, event->successor, out);
+		if (event->expected)
+			election_take_over(e, now, out);
 		break;
 	case ELECTION_BALLOT:
 		election_handle_ballot(e, &event->ballot, out);

@@ -12,6 +12,9 @@
 
 #define ELECTION_PRIORITY_MAX	PAXOSNL_PRIORITY_MAX
 
+/* After it resigned, a candidate begins no election for this many election timeouts. */
+#define ELECTION_RESIGNED_TIMEOUTS	10
+
 /**
  * enum election_event_type - events
  * @ELECTION_GROUP: the state of the group at this node
@@ -98,6 +101,7 @@ struct election_member {
  * @member: for ELECTION_MEMBER
  * @leader: for ELECTION_LEADER: ballot of the leader, 0 = none
  * @successor: for ELECTION_LEADER: the voter that should lead next, 0 = any
+ * @expected: for ELECTION_LEADER: that is this node, by the request of an operator
  * @trip: for ELECTION_LEADER: round trip to the farthest voter, 0 = short or not known
  * @ballot: for ELECTION_BALLOT
  * @promise: for ELECTION_PROMISE
@@ -116,6 +120,7 @@ struct election_event {
 		struct {
 			uint64_t leader;
 			uint32_t successor;
+			bool expected;
 			uint64_t trip;
 		};
 		struct paxosnl_ballot ballot;

@@ -34,6 +34,8 @@ void leader_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosn
 	leader->relay = nl_u32(tb[PAXOS_A_LEADER_RELAY]);
 	nl->successor = nl_u32(tb[PAXOS_A_LEADER_SUCCESSOR]);
 	nl->round_trip = nl_u32(tb[PAXOS_A_LEADER_ROUND_TRIP]);
+	nl->expected = tb[PAXOS_A_LEADER_EXPECTED];
+	nl->candidate = nl_u32(tb[PAXOS_A_LEADER_CANDIDATE]);
 }
 
 static struct nlmsghdr *leader_request(struct paxosnl *nl, uint8_t command,
@@ -123,16 +125,27 @@ int leader_costs(struct paxosnl *nl, const char *group, struct placement_view *v
 	return nl_talk(nl, leader_request(nl, PAXOS_CMD_LEADER_GET, group), costs_cb, view);
 }
 
-int leader_offer(struct paxosnl *nl, const char *group, uint32_t priority, bool drain,
+int leader_offer(struct paxosnl *nl, const char *group, uint32_t priority, bool places, bool drain,
 		 struct placement_view *view)
 {
 	struct nlmsghdr *nlh = leader_request(nl, PAXOS_CMD_LEADER_OFFER, group);
+	const bool only_elects = priority && !places;
+	int rc;
 
-	mnl_attr_put_u32(nlh, PAXOS_A_LEADER_PRIORITY, priority);
+	mnl_attr_put_u32(nlh, PAXOS_A_LEADER_PRIORITY, places ? priority : 0);
+	if (only_elects)
+		mnl_attr_put_u32(nlh, PAXOS_A_LEADER_CANDIDATE, priority);
 	if (drain)
 		mnl_attr_put(nlh, PAXOS_A_LEADER_DRAIN, 0, "");
 	memset(view, 0, sizeof(*view));
-	return nl_talk(nl, nlh, costs_cb, view);
+	rc = nl_talk(nl, nlh, costs_cb, view);
+	/* A module before 0.8 refuses that attribute. */
+	return rc == -EINVAL && only_elects ? leader_offer(nl, group, 0, false, drain, view) : rc;
+}
+
+int leader_expect(struct paxosnl *nl, const char *group)
+{
+	return nl_talk(nl, leader_request(nl, PAXOS_CMD_LEADER_EXPECT, group), NULL, NULL);
 }
 
 int leader_abstain(struct paxosnl *nl, const char *group, uint32_t ms)

@@ -6,8 +6,9 @@
 #include "logic/placement.h"
 
 int leader_costs(struct paxosnl *nl, const char *group, struct placement_view *view);
-int leader_offer(struct paxosnl *nl, const char *group, uint32_t priority, bool drain,
+int leader_offer(struct paxosnl *nl, const char *group, uint32_t priority, bool places, bool drain,
 		 struct placement_view *view);
+int leader_expect(struct paxosnl *nl, const char *group);
 int leader_abstain(struct paxosnl *nl, const char *group, uint32_t ms);
 int leader_hand_over(struct paxosnl *nl, const char *group, uint32_t successor);
 

@@ -154,6 +154,8 @@ struct paxosnl {
 	uint32_t member_loss;		/* lasting loss on its path in 1,000, 0 = none is known */
 	uint32_t successor;		/* in the leader that was decoded last, 0 = none */
 	uint32_t round_trip;		/* likewise, in ms */
+	bool expected;			/* likewise: that is this node, see leader_expect() */
+	uint32_t candidate;		/* likewise: the priority of this node's, 0 = none runs */
 	struct watch *watch;		/* see watch.h, NULL = none */
 	uint64_t watch_at;		/* earliest time of the next attempt to open one */
 	unsigned int watches;		/* opened so far; a restart of the group ends a watch */

@@ -15,11 +15,11 @@
 #include <unistd.h>
 
 #include "group/group.h"
+#include "logic/election.h"
 #include "reload.h"
 
 #define LOCK_FILE	"/run/paxos-reload.lock"
 #define UNLOAD_MS	5000	/* each netlink request of any process holds the module briefly */
-#define RESIGNED_FOR	10	/* a candidate that resigned waits this many election timeouts */
 
 static bool other_node_leads(struct reload *r, const struct local *g)
 {
@@ -31,7 +31,8 @@ static bool other_node_leads(struct reload *r, const struct local *g)
 
 static bool reload_hand_over(struct reload *r, struct local *g)
 {
-	const uint64_t end = now_ms() + RESIGNED_FOR * (uint64_t)g->group.timeout_max + SILENT_MS;
+	const uint64_t rest = ELECTION_RESIGNED_TIMEOUTS * (uint64_t)g->group.timeout_max;
+	const uint64_t end = now_ms() + rest + SILENT_MS;
 	struct paxosnl *nl = host_enter(r, g);
 	int error;
 
