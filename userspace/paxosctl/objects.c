@@ -43,7 +43,7 @@ static const struct object {
 	{ "cluster", do_cluster, "set up a group on its hosts; show, add and remove hosts" },
 	{ "group", do_group, "add, start, show, change and delete groups on this host" },
 	{ "member", do_member, "add, show, change and delete the other nodes of a group" },
-	{ "leader", do_leader, "run a candidate, show the leader, make the leader resign" },
+	{ "leader", do_leader, "run a candidate, show the leader, transfer leadership" },
 	{ "propose", do_propose, "put values into the log of a group" },
 	{ "log", do_log, "append values, read or trim the log, check if a value was applied" },
 	{ "lock", do_lock, "take a lock and run a command, show the locks" },

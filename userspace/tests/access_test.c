@@ -819,6 +819,7 @@ static void tool_uses_the_socket(void)
 	static const char * const forbidden[] = {
 		"group del g force", "group set g trim manual", "log trim g to 1 force",
 		"snapshot install g", "propose g x basic", "leader resign g",
+		"leader transfer g node 2",
 	};
 	char words[160];
 	size_t i;

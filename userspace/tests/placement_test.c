@@ -131,6 +131,21 @@ static void heartbeats_that_only_this_node_misses_are_no_loss(void)
 	check(seconds_until_move() == PROMPT);
 }
 
+static void rival_is_the_voter_that_would_get_the_lead(void)
+{
+	begin();
+	check(placement_rival(&v) == 2 && !placement_lacks_costs(&v));
+	v.cost[1] = 0;
+	check(!placement_rival(&v) && placement_lacks_costs(&v));
+	v.priority[1] = 9;
+	check(!placement_lacks_costs(&v));
+	v.cost[1] = 30000;
+	check(!placement_rival(&v) && seconds_until_move() == NEVER);
+	/* A leader with a quick quorum compares nothing. */
+	v = (struct placement_view){ .leader = 1, .leads = true, .priority = { 10, 10, 10 } };
+	check(!placement_rival(&v) && !placement_lacks_costs(&v));
+}
+
 int main(void)
 {
 	run(voter_that_slows_the_clients_gets_no_lead_and_causes_no_warning);
@@ -139,5 +154,6 @@ int main(void)
 	run(voter_that_keeps_losing_the_lead_waits_ever_longer);
 	run(losses_are_forgotten_after_five_hours);
 	run(heartbeats_that_only_this_node_misses_are_no_loss);
+	run(rival_is_the_voter_that_would_get_the_lead);
 	return finish();
 }

@@ -176,3 +176,21 @@ uint32_t placement_blocked(const struct placement_view *v)
 		return 0;
 	return find_better(v, UINT64_MAX);
 }
+
+/* Get the voter that this leader will hand over to if the costs stay as they are, or else 0. */
+uint32_t placement_rival(const struct placement_view *v)
+{
+	return find_better(v, willing_voters(v));
+}
+
+/* Does this leader compare the costs, and still lack that of a voter that could take over? */
+bool placement_lacks_costs(const struct placement_view *v)
+{
+	const uint64_t willing = willing_voters(v);
+	uint32_t i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		if (willing >> i & 1 && !v->cost[i])
+			return v->cost[v->leader - 1];
+	return false;
+}

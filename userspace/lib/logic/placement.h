@@ -43,5 +43,7 @@ uint32_t placement_step(struct placement *p, const struct placement_view *v, uin
 void placement_moved(struct placement *p, const struct placement_view *v, uint32_t successor,
 		     uint64_t now);
 uint32_t placement_blocked(const struct placement_view *v);
+uint32_t placement_rival(const struct placement_view *v);
+bool placement_lacks_costs(const struct placement_view *v);
 
 #endif /* PAXOSNL_PLACEMENT_H */

@@ -3,6 +3,7 @@
  * paxosctl leader: show the leader of a group, or make it resign. For "leader run" see candidate.c.
  */
 #include "group.h"
+#include "lead_move.h"
 
 static void leader_print(struct ctl *ctl, const struct paxosnl_leader *leader)
 {
@@ -86,6 +87,9 @@ static const struct command commands[] = {
 	{ "show", leader_show, "show [ GROUP ]" },
 	{ "run", leader_run, "run GROUP [ priority N ] [ no-placement ]" },
 	{ "resign", leader_resign, "resign GROUP" },
+	{ "transfer", leader_transfer,
+	  "transfer GROUP node ID [ timeout MS ]\n"
+	  "       Make that voter the leader, and wait until it leads. Run this on any member." },
 };
 
 int do_leader(struct ctl *ctl, int argc, char **argv)

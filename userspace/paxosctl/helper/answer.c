@@ -6,6 +6,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "peer/lead.h"
 #include "peer/status.h"
 #include "run.h"
 #include "trim/trim.h"
@@ -139,6 +140,10 @@ int answer_member(struct transfer *t, struct store *st, const struct transfer_he
 			status_answer_journal(t, st);
 		else
 			status_answer(t, st);
+		return 0;
+	}
+	if (be64toh(want.state) == WANT_LEAD) {
+		lead_answer(t, st, be64toh(want.least));
 		return 0;
 	}
 	if (be64toh(want.state) == WANT_ANSWER)

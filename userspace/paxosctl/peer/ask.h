@@ -14,7 +14,7 @@ enum presence {
 
 struct reply {
 	int error;		/* a negative errno if the answer is not known */
-	uint64_t number;	/* the answer to WANT_ANSWER, big-endian, or status_told() */
+	uint64_t number;	/* for WANT_ANSWER and _LEAD, big-endian, or status_told() */
 	struct holdings has;	/* the answer to WANT_HOLDINGS */
 };
 
@@ -30,7 +30,7 @@ void ask_presence(uint32_t group_id, const struct paxosnl_path *path,
 uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_NODE_MAX],
 		    uint64_t whom);
 
-/* Ask @member[i] for each bit i of @whom, all at once: WANT_ANSWER, _HOLDINGS or _STATUS. */
+/* Ask @member[i] for each bit i of @whom at once: WANT_ANSWER, _HOLDINGS, _STATUS or _LEAD. */
 void ask_all(struct store *st, const struct paxosnl_member *member, uint64_t whom, uint64_t want,
 	     uint64_t least, struct reply *reply);
 

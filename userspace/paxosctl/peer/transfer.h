@@ -100,6 +100,7 @@ struct transfer_moved {
 #define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
 #define WANT_MOVE	5	/* take the receiver's new address */
 #define WANT_STATUS	6	/* how is the source? See status.h. */
+#define WANT_LEAD	7	/* a question of a leadership transfer, see lead.h */
 
 /* The answer to WANT_ANSWER with ASK_LASTING: no, and the source will tell when that changes. */
 #define LASTING_NO	UINT64_MAX
