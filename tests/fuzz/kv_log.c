@@ -222,6 +222,12 @@ enum paxosnl_status paxosnl_log_withdraw(struct paxosnl_log *log)
 	return PAXOSNL_OK;
 }
 
+enum paxosnl_status paxosnl_log_transfer_begin(struct paxosnl_log *log, uint32_t node,
+					       paxosnl_done_cb done, void *data)
+{
+	return PAXOSNL_FAILED;
+}
+
 enum paxosnl_status paxosnl_log_quarantine(struct paxosnl_log *log, enum paxosnl_quarantine what)
 {
 	return PAXOSNL_OK;

@@ -22,6 +22,7 @@ PATHS = {
     "Leader": "election/leader", "Observe": "election/observe",
     "Defragment": "maintenance/defragment", "Hash": "maintenance/hash",
     "HashKV": "maintenance/hashkv", "Snapshot": "maintenance/snapshot",
+    "MoveLeader": "maintenance/transfer-leadership",
 }
 AUTH_PATHS = {"Authenticate": "auth/authenticate"} | {
     name + verb: f"auth/{folder}{path}" for name, folder, verbs in (

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Defragment, the hashes, and the files of "etcdctl snapshot save"."""
+"""Defragment, MoveLeader, the hashes, and the files of "etcdctl snapshot save"."""
 
 import base64
 import concurrent.futures
 import contextlib
+import functools
 import hashlib
 import itertools
 import json
@@ -12,6 +13,7 @@ import pathlib
 import signal
 import subprocess
 import threading
+import time
 
 from google.protobuf import empty_pb2
 
@@ -308,7 +310,7 @@ def snapshot_restores_users_and_no_token():
             group[1].etcdctl(*words.split())
         token = group[1].call("Authenticate", name="bob", password="word")["token"]
         bob = Rpc(group[1].url, token=token)
-        for method in ("Hash", "HashKV", "Defragment", "Snapshot"):
+        for method in ("Hash", "HashKV", "Defragment", "Snapshot", "MoveLeader"):
             for client in (bob, Gateway(group[1].url, token=token)):
                 refuses(7, "etcdserver: permission denied", client.call, method)
         path = save(group[1], "--user=root:secret")
@@ -371,10 +373,68 @@ def stored_snapshot_loads():
         assert group[1].etcdctl("--user=bob:word", "get", "app/a") == "app/a\n2\n"
 
 
+def move_leader_needs_the_hosts_consent_and_has_a_rate():
+    def move(node, status=0):
+        urls = ",".join(server.url for server in group.servers)
+        return output(etcdctl_line(urls, "move-leader", f"{node:x}"), status)
+
+    with Group() as group:
+        first = group.leader()
+        second, third = first % 3 + 1, (first + 1) % 3 + 1
+        assert 'root must run "paxosctl service allow demo transfer"' in move(second, 1)
+        assert group.leader() == first
+        group.ctl(1, "service", "allow", "demo", "transfer")
+        assert f"Leadership transferred from {first} to {second}" in move(second)
+        assert group.leader() == second
+        wait_for(lambda: group[second].call("Status").get("leader") == second)
+        move(first)
+        assert group.leader() == first
+
+        # Any server takes the call. One that disturbs no leader is not counted.
+        ask = functools.partial(Gateway(group[third].url).call, "MoveLeader")
+        for _ in range(4):
+            ask(targetID=first)
+        began, moves = time.monotonic(), 0
+        while True:
+            leader = group.leader()
+            try:
+                ask(targetID=leader % 3 + 1)
+            except Refused as error:
+                assert error.code == 8 and "too many transfers" in error.text, error
+                break
+            moves += 1
+            assert group.leader() == leader % 3 + 1
+            assert moves <= 3 + (time.monotonic() - began) / 10
+        assert moves >= 3 and group.leader() == leader
+
+        # Root is not limited.
+        group.ctl(third, "leader", "transfer", "demo", "node", str(leader % 3 + 1))
+        assert group.leader() == leader % 3 + 1
+        group.ctl(1, "service", "allow", "demo", "no-transfer")
+        refuses(7, None, group[first].call, "MoveLeader", targetID=leader)
+
+
+def move_leader_refuses_a_node_that_cannot_lead():
+    with Group(start=False) as group:
+        group.ctl(1, "service", "allow", "demo", "transfer")
+        for node in 1, 2:
+            group[node].start()
+        group[1].call("MoveLeader", targetID=1)
+        # Node 3 is a witness.
+        for node in 0, 3, 4, 65, 2 ** 32 + 2:
+            refuses(9, "etcdserver: bad leader transferee", group[1].call, "MoveLeader",
+                    targetID=node)
+        group.cut(2)
+        assert "node 2 " in refuses(9, None, group[1].call, "MoveLeader", targetID=2).text
+        assert group.leader() == 1
+
+
 ktap.run([status_and_hash_have_the_fields_of_3_6,
           hashes_answer_as_in_etcd, hashes_are_equal_on_all_servers, hashes_differ_if_a_store_does,
           snapshot_under_load_is_of_one_revision, slow_snapshot_outlasts_deletion_and_compaction,
           snapshot_needs_no_quorum, snapshot_restores_users_and_no_token,
           u5_snapshot_ends_when_logins_begin, damaged_snapshot_is_refused_before_the_import,
           stored_snapshot_loads, defragment_gives_space_back,
-          defragment_goes_in_steps_beside_writes, defragment_without_room_changes_nothing])
+          defragment_goes_in_steps_beside_writes, defragment_without_room_changes_nothing,
+          move_leader_needs_the_hosts_consent_and_has_a_rate,
+          move_leader_refuses_a_node_that_cannot_lead])

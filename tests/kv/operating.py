@@ -101,9 +101,9 @@ def tls_checks_clients_and_a_reload_takes_new_certificates():
 def other_methods_are_unimplemented():
     served = {"Range", "Put", "DeleteRange", "Txn", "Compact", "Watch", "Status", "MemberList",
               "Alarm", "Lock", "Unlock", "Campaign", "Proclaim", "Resign", "Leader", "Observe",
-              "Defragment", "Snapshot", "Hash", "HashKV"}
+              "Defragment", "Snapshot", "Hash", "HashKV", "MoveLeader"}
     advice = {"MemberAdd": "cluster add", "MemberRemove": "cluster remove",
-              "MemberUpdate": "cluster move", "MoveLeader": "leader resign"}
+              "MemberUpdate": "cluster move"}
     with Group(1) as group:
         for method in methods().keys() - served:
             if not method.startswith(("Lease", "Auth", "User", "Role")):

@@ -47,7 +47,8 @@ enum paxos_access_op {
 	PAXOS_ACCESS_SCRUB,
 	PAXOS_ACCESS_DAMAGED,
 	PAXOS_ACCESS_DIVERGED,
-	PAXOS_ACCESS_REJECT
+	PAXOS_ACCESS_REJECT,
+	PAXOS_ACCESS_TRANSFER
 };
 
 /* In the instance of PAXOS_ACCESS_FAILED and _PASSED: the application saves no state. */

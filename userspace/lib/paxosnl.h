@@ -843,6 +843,21 @@ enum paxosnl_status paxosnl_log_save(struct paxosnl_log *log);
 enum paxosnl_status paxosnl_log_save_begin(struct paxosnl_log *log, paxosnl_done_cb done,
 					   void *data);
 
+/**
+ * paxosnl_log_transfer_begin - ask the service to make a voter the leader
+ * @log: the handle
+ * @node: id of the voter
+ * @done: called once with the result, unless this function fails. PAXOSNL_OK says that the voter
+ *	leads, and PAXOSNL_NOT_KNOWN that it may yet. Among the errors of a refusal are EPERM if
+ *	root has not run "paxosctl service allow GROUP transfer" on this host, EDQUOT after too many
+ *	transfers, and ENXIO if @node is no voter.
+ * @data: passed to @done
+ *
+ * Return: PAXOSNL_OK, PAXOSNL_REFUSED if the handle may only read, or PAXOSNL_FAILED.
+ */
+enum paxosnl_status paxosnl_log_transfer_begin(struct paxosnl_log *log, uint32_t node,
+					       paxosnl_done_cb done, void *data);
+
 /*
  * Commands: values with a result
  *

@@ -268,6 +268,34 @@ static void costs_are_awaited_only_while_they_lack(void)
 	check(!handover_awaits_costs(&h, true, now + 4000));
 }
 
+static unsigned int count_allowed(uint64_t *paid_at, uint64_t ms)
+{
+	const uint64_t end = now + ms;
+	unsigned int count = 0;
+
+	for (; now < end; now += 100) {
+		if (handover_allowed_in(*paid_at, now))
+			continue;
+		*paid_at = handover_charge(*paid_at, now);
+		count++;
+	}
+	return count;
+}
+
+static void program_gets_a_burst_and_then_one_transfer_in_ten_seconds(void)
+{
+	uint64_t paid_at = 0;
+
+	now = BEGIN;
+	check(count_allowed(&paid_at, 1000) == 3 && handover_allowed_in(paid_at, now) == 9000);
+	check(count_allowed(&paid_at, 600000) == 60);
+	now += 3600000;
+	check(count_allowed(&paid_at, 1000) == 3);
+	/* The host has booted, and the account has outlasted that. */
+	now = 5000;
+	check(count_allowed(&paid_at, 1000) == 3);
+}
+
 int main(void)
 {
 	run(transfer_takes_one_resignation);
@@ -281,5 +309,6 @@ int main(void)
 	run(unchecked_target_gets_a_second_attempt_after_the_rest);
 	run(election_is_awaited_beyond_the_deadline);
 	run(costs_are_awaited_only_while_they_lack);
+	run(program_gets_a_burst_and_then_one_transfer_in_ten_seconds);
 	return finish();
 }

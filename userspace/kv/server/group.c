@@ -251,6 +251,7 @@ static void detach(void)
 	announced = false;
 	commands_abandon();
 	reads_abandon();
+	transfer_abandon();
 	reopen_at = clock_now() + REOPEN_PAUSE;
 }
 

@@ -154,6 +154,9 @@ static const struct method methods[] = {
 	  .right = right_none },
 	{ ETCD "Maintenance/Defragment", "/maintenance/defragment", &kv__empty__descriptor,
 	  &kv__header_response__descriptor, .serve = defragment_serve, .way = local_way },
+	{ ETCD "Maintenance/MoveLeader", "/maintenance/transfer-leadership",
+	  &kv__move_leader__descriptor, &kv__header_response__descriptor,
+	  .serve = move_leader_serve },
 	{ AUTH "AuthEnable", "/auth/enable", &kv__empty__descriptor,
 	  &kv__header_response__descriptor, .serve = auth_enable_serve },
 	{ AUTH "AuthDisable", "/auth/disable", &kv__empty__descriptor,
@@ -236,8 +239,6 @@ static const struct {
 	{ ETCD "Cluster/MemberUpdate", "/cluster/member/update",
 	  "use \"paxosctl cluster move\"" },
 	{ ETCD "Cluster/MemberPromote", "/cluster/member/promote", "use \"paxosctl cluster add\"" },
-	{ ETCD "Maintenance/MoveLeader", "/maintenance/transfer-leadership",
-	  "use \"paxosctl leader resign\"" },
 	{ ETCD "Maintenance/Downgrade", "/maintenance/downgrade", "it has releases of its own" },
 };
 

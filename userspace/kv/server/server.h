@@ -130,6 +130,11 @@ uint64_t scrubber_progress(void);
 /* Returns true once, when the thread has ended. */
 bool scrubber_collect(bool waits, struct scrub_result *outcome);
 
+/* transfer.c */
+void move_leader_serve(struct call *call, const void *request);
+/* The handle is closed, so it reports nothing more. */
+void transfer_abandon(void);
+
 /* stall.c */
 /* Commands have waited in vain, and the log has not moved since. */
 bool stall_is_seen(void);

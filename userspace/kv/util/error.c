@@ -30,6 +30,7 @@ static const struct {
 	[ERR_NO_LEADER] = { CODE_UNAVAILABLE, "etcdserver: no leader" },
 	[ERR_TIMEOUT] = { CODE_UNAVAILABLE, "etcdserver: request timed out" },
 	[ERR_STOPPED] = { CODE_UNAVAILABLE, "etcdserver: server stopped" },
+	[ERR_TRANSFEREE] = { CODE_PRECONDITION, "etcdserver: bad leader transferee" },
 	[ERR_SESSION] = { CODE_UNKNOWN, "mutex: session is expired" },
 	[ERR_NOT_LEADER] = { CODE_UNKNOWN, "election: not leader" },
 	[ERR_NO_CANDIDATE] = { CODE_UNKNOWN, "election: no leader" },

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * An errand is rare work that takes several steps of the handle: resolving an unknown outcome, or
- * a save that the program has asked for. No event reports its progress, so the handle polls.
+ * a save or a leadership transfer that the program has asked for. No event reports its progress, so
+ * the handle polls.
  */
 #include <errno.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "driver/fate.h"
 #include "handle.h"
+#include "netlink/access.h"
 #include "netlink/nl.h"
 
 /**
- * struct errand - a call of paxosnl_log_resolve_begin() or paxosnl_log_save_begin()
+ * struct errand - a call of paxosnl_log_resolve_begin(), _save_begin() or _transfer_begin()
  * @next: the next errand of the handle
  * @step: does some work; returns true at the end, with any failure in its last argument
  * @done: gets the result
@@ -20,6 +23,9 @@
  * @instance: for the receipt; during a save, the lowest instance that the snapshot may have
  * @fate: the value to resolve
  * @saving: the errand has begun a save in the background
+ * @successor: the node that is to lead
+ * @asked: the service has that request, on the connection @fd
+ * @fd: see @asked
  */
 struct errand {
 	struct errand *next;
@@ -30,6 +36,9 @@ struct errand {
 	uint64_t instance;
 	struct fate fate;
 	bool saving;
+	uint32_t successor;
+	bool asked;
+	int fd;
 };
 
 static bool errand_resolve(struct paxosnl_log *log, struct errand *e, struct failure *f)
@@ -73,8 +82,41 @@ static bool errand_save(struct paxosnl_log *log, struct errand *e, struct failur
 	return true;
 }
 
+static bool errand_transfer(struct paxosnl_log *log, struct errand *e, struct failure *f)
+{
+	struct paxos_access_request request = {
+		PAXOS_ACCESS_VERSION, PAXOS_ACCESS_TRANSFER, e->successor,
+	};
+	struct paxos_access_reply reply;
+	int rc;
+
+	if (!e->asked) {
+		e->fd = access_dial_write(log->nl, log->group, &request);
+		e->asked = e->fd >= 0;
+		if (!e->asked)
+			failure_of(f, log->nl, e->fd);
+		return !e->asked;
+	}
+	rc = access_receive(e->fd, &reply, sizeof(reply), NULL, 0);
+	if (rc == -ETIMEDOUT && nl_now() < e->deadline)
+		return false;
+	if (rc)
+		failure_set(f, PAXOSNL_NOT_KNOWN, ETIMEDOUT,
+			    "the service has not told the result of the transfer");
+	else if (reply.error == EOPNOTSUPP)
+		failure_set(f, PAXOSNL_REFUSED, EOPNOTSUPP,
+			    "the service is too old to transfer leadership: upgrade and restart it");
+	else if (reply.error)
+		failure_of(f, log->nl, access_result(log->nl, 0, &reply));
+	if (f->error == ETIMEDOUT)
+		f->status = PAXOSNL_NOT_KNOWN;
+	return true;
+}
+
 static void errand_free(struct errand *e)
 {
+	if (e->asked)
+		close(e->fd);
 	paxosnl_channel_close(e->fate.channel);
 	free(e);
 }
@@ -158,6 +200,19 @@ enum paxosnl_status paxosnl_log_resolve(struct paxosnl_log *log, struct paxosnl_
 	       paxosnl_log_resolve_begin(log, receipt->client, receipt->sequence, log_wait_cb,
 					 &wait) ? :
 	       log_finish(log, PAXOSNL_OK, &wait, receipt);
+}
+
+enum paxosnl_status paxosnl_log_transfer_begin(struct paxosnl_log *log, uint32_t node,
+					       paxosnl_done_cb done, void *data)
+{
+	const struct errand e = {
+		.step = errand_transfer, .done = done, .data = data, .successor = node,
+	};
+
+	if (nl_mode(log->nl)->bound)
+		return log_fail(log, EOPNOTSUPP,
+				"a handle that was made from a channel cannot transfer leadership");
+	return log_may_submit(log) ? : errand_begin(log, &e);
 }
 
 enum paxosnl_status log_may_save(struct paxosnl_log *log)

@@ -146,3 +146,24 @@ bool handover_awaits_costs(const struct handover *h, bool lacks_costs, uint64_t 
 {
 	return now - h->since < (lacks_costs ? COSTS_MAX : COSTS_MIN);
 }
+
+/* No charge leads that far ahead, so such a time is from the clock of an earlier boot. */
+static uint64_t debt(uint64_t paid_at, uint64_t now)
+{
+	return paid_at > now && paid_at - now <= HANDOVER_BURST * HANDOVER_INTERVAL ?
+	       paid_at - now : 0;
+}
+
+/* Get the time until a program without privileges may have its next transfer. */
+uint64_t handover_allowed_in(uint64_t paid_at, uint64_t now)
+{
+	const uint64_t credit = (HANDOVER_BURST - 1) * HANDOVER_INTERVAL;
+
+	return MAX(debt(paid_at, now), credit) - credit;
+}
+
+/* Get the next @paid_at. */
+uint64_t handover_charge(uint64_t paid_at, uint64_t now)
+{
+	return now + debt(paid_at, now) + HANDOVER_INTERVAL;
+}

@@ -5,6 +5,10 @@
 
 #include "paxosnl.h"
 
+/* Programs without privileges get so many transfers at once, and then one in each interval. */
+#define HANDOVER_BURST		3
+#define HANDOVER_INTERVAL	10000ull
+
 /* A host's answer to a question. The numbers up to SAID_FAILED are on the wire. */
 enum handover_said {
 	SAID_OLD,		/* its release does not know the question */
@@ -91,5 +95,9 @@ enum handover_step handover_step(struct handover *h, const struct handover_view 
 void handover_target_said(struct handover *h, enum handover_said said, uint64_t now);
 void handover_leader_said(struct handover *h, enum handover_said said, uint64_t now);
 bool handover_awaits_costs(const struct handover *h, bool lacks_costs, uint64_t now);
+
+/* @paid_at is the time at which a whole burst is allowed again, 0 at first. */
+uint64_t handover_allowed_in(uint64_t paid_at, uint64_t now);
+uint64_t handover_charge(uint64_t paid_at, uint64_t now);
 
 #endif /* PAXOSNL_HANDOVER_H */

@@ -5,6 +5,7 @@
  */
 #include <errno.h>
 #include <poll.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -29,6 +30,13 @@
 /* Like nl_errorf(), for a refusal. */
 #define access_refuse(nl, error, ...) \
 	(nl_errorf(nl, error, __VA_ARGS__), (nl)->refused = true, (error))
+
+void access_alias(uint8_t alias[PAXOS_ACCESS_ALIAS], const uint8_t secret[16])
+{
+	static const uint8_t text[] = "paxos alias";
+
+	crypto_generichash(alias, PAXOS_ACCESS_ALIAS, text, sizeof(text) - 1, secret, 16);
+}
 
 static bool access_exists(const char *group, const char *file)
 {
@@ -168,6 +176,29 @@ int access_dial_best(struct access *a, const struct paxos_access_request *reques
 	if (fd >= 0)
 		a->socket = file;
 	return fd;
+}
+
+/*
+ * Send a request that only the service carries out, even for a handle with privileges. Returns the
+ * connection or a negative errno.
+ */
+int access_dial_write(struct paxosnl *nl, const char *group, struct paxos_access_request *request)
+{
+	struct access a = { .waiter = -1 };
+	struct paxosnl_group g;
+	int rc = paxosnl_group_get(nl, group, &g);
+
+	if (rc)
+		return rc;
+	if (nl->access)
+		memcpy(request->identity, g.identity, sizeof(request->identity));
+	else
+		access_alias(request->identity, g.identity);
+	snprintf(a.root, sizeof(a.root), "%s", nl->access ? nl->access->root : access_root());
+	snprintf(a.name, sizeof(a.name), "%s", group);
+	rc = access_dial(&a, PAXOS_ACCESS_WRITE, request);
+	return rc >= 0 ? rc : nl_errorf(nl, rc, "cannot reach the service paxosd at %s/%s: %s",
+					a.root, group, strerror(-rc));
 }
 
 /* Explain why no reply has come. To callers, a missing service is like a missing group. */

@@ -58,6 +58,7 @@ int access_address(const char *group, const char *file, struct sockaddr_un *addr
 int access_send(int fd, const void *bytes, size_t length, int passed, int timeout);
 int access_receive(int fd, void *bytes, size_t length, int *passed, int timeout);
 
+void access_alias(uint8_t alias[PAXOS_ACCESS_ALIAS], const uint8_t secret[16]);
 int access_choose(struct paxosnl **nlp, int opened, const char *group);
 void access_free(struct access *a);
 void access_drop_ended(struct paxosnl *nl);
@@ -65,6 +66,7 @@ bool access_reads_only(const struct paxosnl *nl);
 int access_need_write(struct paxosnl *nl);
 int access_result(struct paxosnl *nl, int rc, struct paxos_access_reply *reply);
 int access_dial_best(struct access *a, const struct paxos_access_request *request);
+int access_dial_write(struct paxosnl *nl, const char *group, struct paxos_access_request *request);
 int access_call(struct paxosnl *nl, const struct paxos_access_request *request,
 		struct paxos_access_reply *reply, int *passed);
 bool access_take_news(struct paxosnl *nl, uint32_t bit);

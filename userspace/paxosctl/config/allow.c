@@ -27,6 +27,7 @@
  * @size: see &struct allowed, 0 = not given
  * @min_size: raise the size to this, 0 = not given
  * @keeps: set @permission only if the socket is still for root alone
+ * @transfer: whether writers may transfer leadership
  */
 struct change {
 	enum socket_kind kind;
@@ -35,6 +36,7 @@ struct change {
 	uint64_t size;
 	uint64_t min_size;
 	bool keeps;
+	enum { TRANSFER_STAYS, TRANSFER_ON, TRANSFER_OFF } transfer;
 };
 
 int socket_address(const char *name, const char *file, struct sockaddr_un *address)
@@ -85,10 +87,15 @@ static int parse_mode(const char *text, uint32_t *mode)
 	return EXIT_DONE;
 }
 
+static bool changes_sockets(const struct change *c)
+{
+	return c->has_permission || c->size || c->min_size;
+}
+
 static int change_parse(struct change *c, int argc, char **argv)
 {
 	const char *user = NULL, *group = NULL, *mode = NULL;
-	bool reads = false;
+	bool reads = false, on = false, off = false;
 	struct arg args[] = {
 		{ "read", ARG_FLAG, &reads },
 		{ "user", ARG_TEXT, &user, false, 1, NAME_MAX },
@@ -97,6 +104,8 @@ static int change_parse(struct change *c, int argc, char **argv)
 		{ "size", ARG_BYTES, &c->size, false, 1, INT64_MAX },
 		{ "min-size", ARG_BYTES, &c->min_size, false, 1, INT64_MAX },
 		{ "keep", ARG_FLAG, &c->keeps },
+		{ "transfer", ARG_FLAG, &on },
+		{ "no-transfer", ARG_FLAG, &off },
 	};
 
 	*c = (struct change){ .size = 0 };
@@ -105,8 +114,13 @@ static int change_parse(struct change *c, int argc, char **argv)
 	c->kind = reads ? SOCKET_READ : SOCKET_WRITE;
 	c->has_permission = user || group || mode;
 	c->permission.mode = group ? 0660 : 0600;
-	if (!c->has_permission && !c->size && !c->min_size)
-		return fail("\"user\", \"group\", \"mode\" or \"size\" is missing");
+	c->transfer = on ? TRANSFER_ON : off ? TRANSFER_OFF : TRANSFER_STAYS;
+	if (!changes_sockets(c) && !c->transfer)
+		return fail("\"user\", \"group\", \"mode\", \"size\" or \"transfer\" is missing");
+	if (on && off)
+		return fail("give either \"transfer\" or \"no-transfer\"");
+	if (reads && c->transfer)
+		return fail("\"read\" takes no \"transfer\", because that is only for writers");
 	if (reads && (c->size || c->min_size))
 		return fail("\"read\" takes no \"size\", because a reader saves no state");
 	return parse_id(user, true, &c->permission.user) ? :
@@ -129,6 +143,8 @@ static int allowed_line(void *a, int argc, char **argv)
 		return fail("unexpected command \"%s\": expected \"allow\"", *argv);
 	if (change_parse(&c, argc - 1, argv + 1))
 		return EXIT_USAGE;
+	if (c.transfer)
+		return fail("only \"paxosctl service allow\" takes \"transfer\" and \"no-transfer\"");
 	allowed_change(a, &c);
 	return EXIT_DONE;
 }
@@ -143,6 +159,21 @@ int allowed_read(const char *name, struct allowed *a)
 		return EXIT_DONE;
 	return batch_each(stored_path(name, STORED_ACCESS, path), allowed_line, a,
 			  "correct the file or delete it");
+}
+
+/* This has a file of its own, because an earlier service refuses a new word in the other. */
+bool allowed_transfer(const char *name)
+{
+	char path[PATH_MAX];
+
+	return !access(stored_path(name, STORED_TRANSFER, path), F_OK);
+}
+
+static int allow_transfer(const char *name, const struct change *c)
+{
+	if (c->transfer == TRANSFER_ON)
+		return stored_write_file(name, STORED_TRANSFER, "", 0);
+	return c->transfer ? stored_unlink(name, STORED_TRANSFER) : EXIT_DONE;
 }
 
 static int allowed_write(const char *name, const struct allowed *a)
@@ -231,8 +262,11 @@ int service_allow(struct ctl *ctl, int argc, char **argv)
 
 	if (rc)
 		return rc;
+	if (sandbox_root() && changes_sockets(&c))
+		return fail("in a sandbox, only \"transfer\" and \"no-transfer\" can be set");
 	lock = stored_lock(name);
-	rc = lock < 0 ? EXIT_USAGE : allow_locked(name, &c, address.sun_path);
+	rc = lock < 0 ? EXIT_USAGE :
+	     allow_transfer(name, &c) ? : allow_locked(name, &c, address.sun_path);
 	if (!rc && c.has_permission)
 		allow_end_channels(ctl, name, &c, address.sun_path);
 	stored_unlock(lock);

@@ -39,6 +39,7 @@ static inline uint32_t socket_rights(enum socket_kind kind)
 int socket_address(const char *name, const char *file, struct sockaddr_un *address);
 int permission_apply(const char *path, const struct permission *p);
 int allowed_read(const char *name, struct allowed *a);
+bool allowed_transfer(const char *name);
 void allowed_print(struct print *p, const struct allowed *a);
 int service_allow(struct ctl *ctl, int argc, char **argv);
 

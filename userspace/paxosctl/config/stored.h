@@ -12,6 +12,7 @@
 #define STORED_CONF	".conf"
 #define STORED_LEAVING	".leaving"	/* the configuration, during "cluster leave" */
 #define STORED_ACCESS	".access"
+#define STORED_TRANSFER	".transfer"	/* empty; programs may transfer leadership */
 #define STORED_STAMP	".device"	/* see stamp.h */
 #define STORED_KEY	".key"
 #define STORED_OLD_KEY	".key.old"

@@ -9,7 +9,6 @@
 #include <inttypes.h>
 #include <linux/sockios.h>
 #include <poll.h>
-#include <sodium.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
@@ -108,13 +107,6 @@ static void peer_fail(const struct peer *p, int error, bool refused, const char 
 	peer_send(p, &reply, sizeof(reply));
 }
 
-static void make_alias(uint8_t alias[PAXOS_ACCESS_ALIAS], const uint8_t secret[16])
-{
-	static const uint8_t text[] = "paxos alias";
-
-	crypto_generichash(alias, PAXOS_ACCESS_ALIAS, text, sizeof(text) - 1, secret, 16);
-}
-
 /*
  * The kernel limits the descriptors that a user has sent and no process has read. So the connection
  * keeps its place until the peer has taken the channel or has closed its end.
@@ -140,8 +132,8 @@ static int describe_channel(struct store *st, struct paxosnl_channel *ch,
 	if (rc)
 		return channel_refused(st->nl, ch, rc);
 	reply->number = watch_lineage(&s[0]) == watch_lineage(&s[1]) ? watch_lineage(s) : 0;
-	make_alias(reply->identity, st->group.identity);
-	make_alias(reply->incarnation, st->group.incarnation);
+	access_alias(reply->identity, st->group.identity);
+	access_alias(reply->incarnation, st->group.incarnation);
 	return 0;
 }
 
@@ -185,7 +177,7 @@ static int peer_look(struct peer *p)
 
 	if (rc)
 		return rc;
-	make_alias(alias, p->st.group.identity);
+	access_alias(alias, p->st.group.identity);
 	if (!p->st.group.has_identity || memcmp(alias, p->request.identity, sizeof(alias)))
 		return nl_error(p->st.nl, -EAGAIN,
 				"the node has not joined its group yet, or the group has just changed");
@@ -530,6 +522,21 @@ static int answer_failed(struct peer *p)
 	return rc;
 }
 
+static int answer_transfer(struct peer *p)
+{
+	struct lead_move m = { &p->st };
+	const int rc = transfer_for_program(&m, p->request.instance);
+
+	if (rc) {
+		p->st.nl->refused = rc != -ETIMEDOUT;
+		return rc;
+	}
+	peer_accept(p, 0);
+	if (m.machine.attempts)
+		transfer_log(&m);
+	return 0;
+}
+
 static int answer_request(struct peer *p)
 {
 	switch (p->request.op) {
@@ -568,6 +575,8 @@ static int answer_request(struct peer *p)
 		return peer_may_stay(p) ? : peer_look(p) ? : answer_save_frozen(p);
 	case PAXOS_ACCESS_REPORT:
 		return answer_report(p);
+	case PAXOS_ACCESS_TRANSFER:
+		return peer_look(p) ? : answer_transfer(p);
 	default:
 		return nl_error(p->st.nl, -EOPNOTSUPP, "the service does not know this request");
 	}

@@ -41,6 +41,7 @@ static void show_group(const char *name, void *data)
 	print_bool(p, "key-changes", "(the key is being changed)",
 		   stored_has(name, STORED_OLD_KEY));
 	print_bool(p, "left-alone", "(left to the unit paxos@)", service_leaves_alone(name));
+	print_bool(p, "transfer", "(writers may transfer leadership)", allowed_transfer(name));
 	if (!rc)
 		allowed_print(p, &allowed);
 	print_end(p);
@@ -151,8 +152,10 @@ static const struct command commands[] = {
 	{ "allow", service_allow,
 	  "allow GROUP [ read ] [ user USER ] [ group USERGROUP ] [ mode OCTAL ]\n"
 	  "                              [ size BYTES ] [ min-size BYTES ] [ keep ]\n"
+	  "                              [ transfer | no-transfer ]\n"
 	  "       Say who may use the group without privileges, or only read it.\n"
-	  "       keep: change the permission only if root alone has it." },
+	  "       keep: change the permission only if root alone has it.\n"
+	  "       transfer: let writers transfer leadership, as etcd's MoveLeader does." },
 };
 
 int do_service(struct ctl *ctl, int argc, char **argv)

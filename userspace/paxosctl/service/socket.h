@@ -4,6 +4,7 @@
 #define PAXOSCTL_SOCKET_H
 
 #include "config/allow.h"
+#include "group/lead_move.h"
 
 /* Connections of one socket: of all users, and of one. */
 #define CONNECTIONS_MAX		192
@@ -13,6 +14,12 @@
 
 int sockets_open(const char *name, int fd[SOCKETS]);
 int sockets_serve(const char *name, const int fd[SOCKETS]);
+
+/* transfer.c */
+
+/* Returns 0 or a negative errno, with its text in the handle of @m->st. */
+int transfer_for_program(struct lead_move *m, uint64_t node);
+void transfer_log(struct lead_move *m);
 
 /* answer.c */
 

@@ -122,7 +122,7 @@ int ctl_check_sandbox(void)
 		{ "log" }, { "lock" }, { "election" }, { "snapshot" },
 		{ "propose" }, { "bench" }, { "group", "health" }, { "leader", "show" },
 		{ "group", "show" }, { "group", "set" }, { "group", "scrub" },
-		{ "leader", "transfer" },
+		{ "leader", "transfer" }, { "service", "allow" },
 	};
 	size_t i;
 
