@@ -1118,6 +1118,8 @@ unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock);
  *
  * Does not wait. paxosnl_log_flush() waits until the release is decided, for at most the timeout of
  * the handle. The handle repeats a failed release, also after that time, until it is closed.
+ *
+ * If values of the handle are in flight, the release is submitted when they have their results.
  */
 void paxosnl_lock_close(struct paxosnl_lock *lock);
 

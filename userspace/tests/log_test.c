@@ -1799,6 +1799,23 @@ static void release_is_reported_once(void)
 	check(!paxosnl_log_flush(at(0)));
 }
 
+static void release_does_not_overtake_values_in_flight(void)
+{
+	struct paxosnl_lock *held;
+
+	begin();
+	held = join(0, "x");
+	nodes[0].cut = true;
+	submit(at(0), "a");
+	pass(1, 1, 0);
+	paxosnl_lock_close(held);
+	pass(10, 1, 0);
+	check(!at(0)->requests.count && locks_wake(at(0)) > nl_now());
+	nodes[0].cut = false;
+	check(!paxosnl_log_flush(at(0)) && claims_are(1, ""));
+	check(receipts[0].instance == decided - 1);
+}
+
 static void refused_release_and_withdrawal_are_repeated(void)
 {
 	struct paxosnl_lock *held, *waiting;
@@ -2429,6 +2446,7 @@ static void run_all(void)
 	run(candidate_reads_no_log_without_locks);
 	run(holders_never_overlap);
 	run(release_is_reported_once);
+	run(release_does_not_overtake_values_in_flight);
 	run(refused_release_and_withdrawal_are_repeated);
 	run(release_is_repeated_after_its_report);
 	run(release_after_the_time_to_live_succeeds);

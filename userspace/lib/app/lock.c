@@ -46,6 +46,7 @@
  *	a callback closes the lock
  * @expires: time at which the claim is expected to expire, 0 = no request can have reached the log
  * @leaves: the release is not decided yet, so it is repeated, also after its report
+ * @after: the release waits for the results of so many of the handle's values, see &writer.added
  * @closed: the program has closed the lock
  * @report_at: time at which the program gets the result of the release, from nl_now();
  *	UINT64_MAX = it awaits none
@@ -71,6 +72,7 @@ struct paxosnl_lock {
 	bool awaited;
 	uint64_t expires;
 	bool leaves;
+	uint64_t after;
 	bool closed;
 	uint64_t report_at;
 	paxosnl_done_cb done;
@@ -173,11 +175,30 @@ static void lock_request(struct paxosnl_lock *lock, enum claim_verb verb)
 	lock->next_at = lock->own.stamp + (rc ? LOCK_RETRY : lock->own.shown.ttl / 4);
 }
 
+/*
+ * The kernel lets a request overtake values that wait for admission (P45). The next holder must
+ * find the values that were written under the lock, so the release waits for their results.
+ */
+static bool lock_awaits_values(const struct paxosnl_lock *lock)
+{
+	const struct writer *values = &lock->log->values;
+
+	return values->added - values->count < lock->after;
+}
+
+static bool lock_owes_release(const struct paxosnl_lock *lock)
+{
+	return lock->leaves && !lock->pending && !lock_awaits_values(lock);
+}
+
 /* A release names the claim's random owner, so a second copy has no effect. */
 static void lock_release(struct paxosnl_lock *lock)
 {
 	lock->leaves = true;
-	lock_request(lock, CLAIM_RELEASE);
+	if (lock_awaits_values(lock))
+		lock->next_at = 0;
+	else
+		lock_request(lock, CLAIM_RELEASE);
 }
 
 /* Leave room in the writer, or many releases would keep the renewals of held locks out. */
@@ -257,7 +278,7 @@ static struct claim *lock_step(struct paxosnl_lock *lock)
 	struct claim *c = NULL;
 
 	lock_check_time(lock);
-	if (lock->leaves && !lock->pending && nl_uptime() >= lock->next_at)
+	if (lock_owes_release(lock) && nl_uptime() >= lock->next_at)
 		lock_repeat_release(lock);
 	if (!lock_is_live(lock))
 		return NULL;
@@ -380,7 +401,7 @@ uint64_t locks_wake(const struct paxosnl_log *log)
 	TAILQ_FOREACH(lock, &log->locks, link) {
 		if (lock_is_live(lock))
 			at = MIN(at, lock_due(lock));
-		else if (lock->leaves && !lock->pending)
+		else if (lock_owes_release(lock))
 			at = MIN(at, lock->next_at);
 		report_at = MIN(report_at, lock->report_at);
 	}
@@ -542,6 +563,8 @@ void paxosnl_lock_close(struct paxosnl_lock *lock)
 	lock->closed = true;
 	if (!owner_take(&lock->log->owner))
 		return;
+	if (lock->token && lock->log->values.numbered)
+		lock->after = lock->log->values.added;
 	/* A CLAIM_TRY has made no claim if the lock had another holder. */
 	if (lock->failure.error != EBUSY || lock->token)
 		lock_release(lock);

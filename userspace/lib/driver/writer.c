@@ -198,6 +198,7 @@ int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *b
 		copy, (uint32_t)(head + length), kind, nl_now() + (uint64_t)w->timeout * 1000,
 		done, data,
 	};
+	w->added++;
 	w->due = true;
 	return 0;
 }

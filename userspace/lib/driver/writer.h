@@ -53,6 +53,7 @@ struct writer_value {
  *	@session.applied + 1.
  * @first: index of the oldest value in @values
  * @count: number of values in @values
+ * @added: number of values that the writer has ever had
  * @numbered: how many of these values have been given a sequence
  * @credit: bytes of further values that may get a sequence before the writer looks at the log's use
  * @taken: highest sequence of a value that the kernel has queued, or may have queued
@@ -86,6 +87,7 @@ struct writer {
 	struct writer_value values[PAXOSNL_IN_FLIGHT];
 	unsigned int first;
 	unsigned int count;
+	uint64_t added;
 	unsigned int numbered;
 	uint32_t credit;
 	uint64_t taken;
