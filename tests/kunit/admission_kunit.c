@@ -3,6 +3,7 @@
 
 #include "cluster.h"
 #include "core/state/admission.h"
+#include "core/state/submission.h"
 
 #define BULK	(CLUSTER_OWNER + 1)
 #define OTHER	(CLUSTER_OWNER + 2)
@@ -46,11 +47,13 @@ static void submit_all(struct cluster *c, u64 owner, u32 n, u32 length)
 
 static u32 parked(struct cluster *c)
 {
-	const struct paxos_submission *s = cluster_core(c, 2)->submissions.admission.first;
+	const struct paxos_admission *a = &cluster_core(c, 2)->submissions.admission;
+	const struct paxos_submission *s;
 	u32 n = 0;
 
-	for (; s; s = s->younger)
+	for (s = a->first; s; s = s->younger)
 		n++;
+	KUNIT_EXPECT_EQ(c->test, a->parked, n);
 	return n;
 }
 
@@ -130,6 +133,22 @@ static void reserve_for_short_values_is_limited(struct kunit *test)
 	submit_all(c, OTHER, 30, SHORT);
 	KUNIT_EXPECT_EQ(test, parked(c), 18);
 	decide_all(c, FIT + 30);
+}
+
+/* The budget stays used up, as if a program replaced each decided value from the reserve. */
+static void each_sample_admits_a_parked_value(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_core *core = cluster_core(c, 2);
+
+	submit_all(c, BULK, FIT + 3, LONG);
+	paxos_admission_begin_sample(core, core->submissions.youngest);
+	paxos_submission_admit(core);
+	KUNIT_EXPECT_EQ(test, parked(c), 3);
+	core->submissions.admission.sample.timed = NULL;
+	paxos_submission_admit(core);
+	KUNIT_EXPECT_EQ(test, parked(c), 2);
+	decide_all(c, FIT + 3);
 }
 
 static void change_of_the_voters_is_not_parked(struct kunit *test)
@@ -256,7 +275,7 @@ static void backlog_leaves_pages_for_its_slots(struct kunit *test)
 	paxos_pool_set_limit(core->log.pool, CLUSTER_LOG / 2);
 	while (!(error = submit(c, BULK, n + 1, LONG)))
 		n++;
-	KUNIT_EXPECT_EQ(test, error, -ENOSPC);
+	KUNIT_EXPECT_EQ(test, error, -EAGAIN);
 	KUNIT_EXPECT_GT(test, n, CLUSTER_LOG / 2 / PAXOS_VALUE_MAX * 15 / 16);
 	KUNIT_EXPECT_GT(test, paxos_pool_pages_left(core->log.pool), n / PAXOS_SLOTS_PER_PAGE);
 	KUNIT_EXPECT_EQ(test, submit(c, OTHER, 1, SHORT), 0);
@@ -322,6 +341,7 @@ static struct kunit_case admission_cases[] = {
 	KUNIT_CASE(short_value_waits_behind_its_own_backlog),
 	KUNIT_CASE(owners_take_turns_by_bytes),
 	KUNIT_CASE(reserve_for_short_values_is_limited),
+	KUNIT_CASE(each_sample_admits_a_parked_value),
 	KUNIT_CASE(change_of_the_voters_is_not_parked),
 	KUNIT_CASE(parked_value_cannot_be_submitted_again),
 	KUNIT_CASE(ended_owner_makes_room_for_parked_values),

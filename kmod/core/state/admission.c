@@ -10,7 +10,7 @@
  */
 #include "admission.h"
 
-/* Cost that an owner may admit in one turn. Any value fits. */
+/* Cost that an owner may admit in one turn. The first value of a turn may cost more. */
 #define QUANTUM		(PAXOS_VALUE_MAX + PAXOS_ADMISSION_HEADER)
 
 /* Each sample adds 1/INCREASE of the group's target, so that the nodes converge to equal shares. */
@@ -52,6 +52,7 @@ void paxos_admission_park(struct paxos_admission *a, struct paxos_submission *s,
 	struct paxos_submission *older = before ?: a->last;
 
 	s->parked = true;
+	a->parked++;
 	mark_run(before ? before->other_end : s, s);
 	link_pair(a, s, older ? older->younger : NULL);
 	link_pair(a, older, s);
@@ -68,6 +69,7 @@ void paxos_admission_remove(struct paxos_admission *a, struct paxos_submission *
 		mark_run(s->other_end, s->older);
 	else if (ends_run && s == a->first)
 		a->spent = 0;
+	a->parked--;
 	link_pair(a, s->older, s->younger);
 }
 
@@ -82,15 +84,20 @@ static void end_turn(struct paxos_admission *a)
 	link_pair(a, last, NULL);
 }
 
-/* Take the parked submission whose turn it is. Returns NULL if the budget is used up. */
+/*
+ * Take the parked submission whose turn it is. Returns NULL if the budget is used up. Short values
+ * from the reserve could keep it so for ever, so each sample lets at least one parked value in.
+ */
 struct paxos_submission *paxos_admission_next(struct paxos_core *core)
 {
 	struct paxos_admission *a = &core->submissions.admission;
+	const bool overdue = a->sample.starves && !a->sample.timed;
 	struct paxos_submission *s;
 
-	if (!a->first || a->admitted >= paxos_admission_budget(core))
+	if (!a->first || (a->admitted >= paxos_admission_budget(core) && !overdue))
 		return NULL;
-	if (a->spent + a->first->cost > QUANTUM)
+	a->sample.starves = false;
+	if (a->spent && a->spent + a->first->cost > QUANTUM)
 		end_turn(a);
 	s = a->first;
 	a->spent += s->cost;
@@ -107,6 +114,7 @@ void paxos_admission_begin_sample(struct paxos_core *core, const struct paxos_su
 		.timed = s,
 		.begun_ns = core->now_ns,
 		.admitted = a->admitted,
+		.starves = a->first,
 	};
 }
 

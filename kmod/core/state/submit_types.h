@@ -75,6 +75,7 @@ struct paxos_submission {
  * @begun_ns: time when @timed was admitted
  * @decided: cost of all values that have been decided since then, whoever submitted them
  * @admitted: &paxos_admission.admitted at that time
+ * @starves: a value was parked at that time, and none has had its turn since
  * @ended: @timed is decided, and the budget has yet to be adapted
  */
 struct paxos_admission_sample {
@@ -82,6 +83,7 @@ struct paxos_admission_sample {
 	u64 begun_ns;
 	u64 decided;
 	u32 admitted;
+	bool starves;
 	bool ended;
 };
 
@@ -89,6 +91,7 @@ struct paxos_admission_sample {
  * struct paxos_admission - keeps a bulk writer's backlog out of the queue, see admission.c
  * @first: the parked submission whose turn it is
  * @last: the last parked submission
+ * @parked: number of parked submissions
  * @spent: cost that the owner of @first has admitted in this turn
  * @admitted: cost of the submissions in the queue, in bytes
  * @budget: no parked value is admitted while @admitted is this high, 0 = there was no sample yet
@@ -97,6 +100,7 @@ struct paxos_admission_sample {
 struct paxos_admission {
 	struct paxos_submission *first;
 	struct paxos_submission *last;
+	u32 parked;
 	u32 spent;
 	u32 admitted;
 	u32 budget;
