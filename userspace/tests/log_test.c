@@ -30,7 +30,7 @@
 #define NODES	3
 #define ENTRIES	20000
 #define TTL	1000
-#define LOG_SIZE	(1 << 30)
+#define LOG_SIZE	1000000000
 
 /**
  * struct node - a node and its programs
