@@ -46,13 +46,39 @@ PAXOS_TRACE_TYPES(TYPE)
 #define show_type(type) \
 	__print_symbolic(type, PAXOS_TRACE_TYPES(TYPE) { PAXOS_WIRE_LIVENESS, "liveness" })
 
+#define PAXOS_TRACE_REFUSALS(T)			\
+	T(BALLOT, "ballot")			\
+	T(WINDOW, "window")			\
+	T(TRIMMED, "trimmed")			\
+	T(FULL, "full")				\
+	T(NON_VOTING, "non-voting")		\
+	T(MEMBERSHIP, "membership")
+
+#undef REFUSAL
+#define REFUSAL(name, text) TRACE_DEFINE_ENUM(PAXOS_REFUSAL_##name);
+PAXOS_TRACE_REFUSALS(REFUSAL)
+
+#undef REFUSAL
+#define REFUSAL(name, text) { PAXOS_REFUSAL_##name, text },
+#define show_refusal(refusal) \
+	__print_symbolic(refusal, PAXOS_TRACE_REFUSALS(REFUSAL) { 0, "none" })
+
 /* Programs such as perf interpret these expressions, so they must call no function. */
-#define SUBJECT_FORMAT	"node=%u ballot=%llu.%llu%s instance=%llu entries=%u"
-#define SUBJECT_VALUES								\
-	__entry->node, __entry->ballot >> PAXOS_BALLOT_COUNTER_SHIFT,		\
-	(__entry->ballot >> PAXOS_BALLOT_NODE_SHIFT) & 0xffff,			\
-	__entry->ballot && !(__entry->ballot & 1) ? "-fast" : "",		\
-	__entry->instance, __entry->entries
+#define BALLOT_FORMAT	"%llu.%llu%s"
+#define BALLOT_VALUES(ballot)								\
+	(ballot) >> PAXOS_BALLOT_COUNTER_SHIFT,						\
+	((ballot) >> PAXOS_BALLOT_NODE_SHIFT) & 0xffff,					\
+	(ballot) && !((ballot) & 1) ? "-fast" : ""
+
+#define SUBJECT_FORMAT									\
+	"node=%u ballot=" BALLOT_FORMAT " instance=%llu entries=%u "			\
+	"client=%016llx sequence=%llu "							\
+	"voted=" BALLOT_FORMAT " promised=" BALLOT_FORMAT " refusal=%s"
+#define SUBJECT_VALUES									\
+	__entry->node, BALLOT_VALUES(__entry->ballot), __entry->instance,		\
+	__entry->entries, __entry->client, __entry->sequence,				\
+	BALLOT_VALUES(__entry->voted), BALLOT_VALUES(__entry->promised),		\
+	show_refusal(__entry->refusal)
 
 #define show_state(state)						\
 	__print_symbolic(state,						\
@@ -112,6 +138,11 @@ TRACE_EVENT(paxos_receive,
 		__field(u16, entries)
 		__field(u64, ballot)
 		__field(u64, instance)
+		__field(u64, client)
+		__field(u64, sequence)
+		__field(u64, voted)
+		__field(u64, promised)
+		__field(u8, refusal)
 	),
 	TP_fast_assign(
 		const struct paxos_subject subject = paxos_wire_subject(msg);
@@ -124,6 +155,11 @@ TRACE_EVENT(paxos_receive,
 		__entry->entries = subject.entries;
 		__entry->ballot = subject.ballot;
 		__entry->instance = subject.instance;
+		__entry->client = subject.client;
+		__entry->sequence = subject.sequence;
+		__entry->voted = subject.voted;
+		__entry->promised = subject.promised;
+		__entry->refusal = subject.refusal;
 	),
 	TP_printk("group=%u sender=%u type=%s bytes=%u " SUBJECT_FORMAT,
 		  __entry->group, __entry->sender, show_type(__entry->type),
@@ -144,6 +180,11 @@ TRACE_EVENT(paxos_send,
 		__field(u16, entries)
 		__field(u64, ballot)
 		__field(u64, instance)
+		__field(u64, client)
+		__field(u64, sequence)
+		__field(u64, voted)
+		__field(u64, promised)
+		__field(u8, refusal)
 	),
 	TP_fast_assign(
 		const struct paxos_subject subject = paxos_wire_subject(msg);
@@ -157,6 +198,11 @@ TRACE_EVENT(paxos_send,
 		__entry->entries = subject.entries;
 		__entry->ballot = subject.ballot;
 		__entry->instance = subject.instance;
+		__entry->client = subject.client;
+		__entry->sequence = subject.sequence;
+		__entry->voted = subject.voted;
+		__entry->promised = subject.promised;
+		__entry->refusal = subject.refusal;
 	),
 	TP_printk("group=%u to=%u type=%s bytes=%u error=%d " SUBJECT_FORMAT,
 		  __entry->group, __entry->to, show_type(__entry->type),

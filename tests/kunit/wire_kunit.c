@@ -658,6 +658,12 @@ static struct bed *new_bed_with(struct kunit *test, u8 type)
 	return bed;
 }
 
+static struct paxos_subject received_subject(struct kunit *test, struct bed *bed)
+{
+	KUNIT_ASSERT_EQ(test, decode(bed, bed->bytes, bed->length), PAXOS_REASON_OK);
+	return paxos_wire_subject(&bed->msg_out);
+}
+
 static void subject_has_the_ballot_and_the_first_instance(struct kunit *test)
 {
 	static const struct {
@@ -685,15 +691,42 @@ static void subject_has_the_ballot_and_the_first_instance(struct kunit *test)
 	for (i = 0; i < ARRAY_SIZE(want); i++) {
 		const char *name = paxos_wire_type_name(want[i].type);
 		struct bed *bed = new_bed_with(test, want[i].type);
-		struct paxos_subject subject;
+		struct paxos_subject subject = received_subject(test, bed);
 
-		KUNIT_ASSERT_EQ(test, decode(bed, bed->bytes, bed->length), PAXOS_REASON_OK);
-		subject = paxos_wire_subject(&bed->msg_out);
 		KUNIT_EXPECT_EQ_MSG(test, subject.ballot, want[i].ballot, "%s", name);
 		KUNIT_EXPECT_EQ_MSG(test, subject.instance, want[i].instance, "%s", name);
 		KUNIT_EXPECT_EQ_MSG(test, subject.entries, bed->msg.n_entries, "%s", name);
 	}
 	KUNIT_EXPECT_EQ(test, paxos_wire_subject(NULL).ballot, 0);
+}
+
+static void subject_names_the_first_value_and_its_vote(struct kunit *test)
+{
+	struct bed *bed = new_bed_with(test, PAXOS_WIRE_ACCEPT);
+	struct paxos_subject subject = received_subject(test, bed);
+
+	KUNIT_EXPECT_EQ(test, subject.client, bed->entry[0].id.client);
+	KUNIT_EXPECT_EQ(test, subject.sequence, bed->entry[0].id.sequence);
+	KUNIT_EXPECT_EQ(test, subject.voted, 0);
+
+	bed = new_bed_with(test, PAXOS_WIRE_PROMISE);
+	subject = received_subject(test, bed);
+	KUNIT_EXPECT_EQ(test, subject.client, bed->entry[0].id.client);
+	KUNIT_EXPECT_EQ(test, subject.voted, BALLOT);
+	bed->entry[0].ballot = BALLOT - 1;
+	KUNIT_EXPECT_EQ(test, paxos_wire_subject(&bed->msg).voted, BALLOT - 1);
+	bed->entry[0].chosen = true;
+	KUNIT_EXPECT_EQ(test, paxos_wire_subject(&bed->msg).voted, 0);
+}
+
+static void subject_has_the_cause_of_a_refusal(struct kunit *test)
+{
+	struct bed *bed = new_bed_with(test, PAXOS_WIRE_REFUSED);
+	struct paxos_subject subject = received_subject(test, bed);
+
+	KUNIT_EXPECT_EQ(test, subject.promised, BALLOT_MAX);
+	KUNIT_EXPECT_EQ(test, subject.refusal, PAXOS_REFUSAL_BALLOT);
+	KUNIT_EXPECT_EQ(test, subject.client, 0);
 }
 
 static void expect_entry(struct kunit *test, const struct paxos_entry *in,
@@ -1588,6 +1621,8 @@ static void message_without_a_type_has_no_size(struct kunit *test)
 static struct kunit_case wire_cases[] = {
 	KUNIT_CASE_PARAM(decode_returns_what_was_encoded, samples_gen_params),
 	KUNIT_CASE(subject_has_the_ballot_and_the_first_instance),
+	KUNIT_CASE(subject_names_the_first_value_and_its_vote),
+	KUNIT_CASE(subject_has_the_cause_of_a_refusal),
 	KUNIT_CASE_PARAM(truncated_message_is_refused, samples_gen_params),
 	KUNIT_CASE_PARAM(message_with_extra_bytes_is_refused, samples_gen_params),
 	KUNIT_CASE_PARAM(message_fits_a_buffer_of_its_size, samples_gen_params),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The ballot and the instance that a message is about, for traces. */
+/* The ballot, the instance and the value that a message is about, for traces. */
 
 #include "subject.h"
 
@@ -11,8 +11,11 @@ struct paxos_subject paxos_wire_subject(const struct paxos_msg *msg)
 	if (!msg)
 		return subject;
 	subject.entries = msg->n_entries;
-	if (msg->n_entries)
+	if (msg->n_entries) {
 		subject.instance = msg->entry[0].instance;
+		subject.client = msg->entry[0].id.client;
+		subject.sequence = msg->entry[0].id.sequence;
+	}
 	switch (msg->type) {
 	case PAXOS_WIRE_PREPARE:
 		subject.ballot = msg->prepare.ballot;
@@ -21,6 +24,8 @@ struct paxos_subject paxos_wire_subject(const struct paxos_msg *msg)
 	case PAXOS_WIRE_PROMISE:
 		subject.ballot = msg->promise.ballot;
 		subject.instance = msg->promise.from;
+		if (msg->n_entries && !msg->entry[0].chosen)
+			subject.voted = msg->entry[0].ballot;
 		break;
 	case PAXOS_WIRE_ACCEPT:
 	case PAXOS_WIRE_FAST_ACCEPT:
@@ -32,6 +37,8 @@ struct paxos_subject paxos_wire_subject(const struct paxos_msg *msg)
 	case PAXOS_WIRE_REFUSED:
 		subject.ballot = msg->refused.ballot;
 		subject.instance = msg->refused.instance;
+		subject.promised = msg->refused.highest;
+		subject.refusal = msg->refused.reason;
 		break;
 	case PAXOS_WIRE_DECIDED:
 		subject.ballot = msg->decided.ballot;

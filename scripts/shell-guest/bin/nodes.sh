@@ -54,6 +54,7 @@ message_type() {
 	local rest names=
 
 	rest=$(</sys/kernel/tracing/events/paxos/paxos_send/format)
+	rest=${rest%REC->refusal*}
 	while [[ $rest =~ \{\ ([0-9]+),\ \"([a-z-]+)\"(.*) ]]; do
 		if [ "${BASH_REMATCH[2]}" = "${1,,}" ]; then
 			echo "${BASH_REMATCH[1]}"
