@@ -13,22 +13,25 @@ import tempfile
 from pathlib import Path
 
 UID = '65534'
+APPLICATIONS = ('examples', 'userspace/man', 'userspace/python', 'build/etcdctl',
+                'build/userspace/libpaxosnl.so.0', 'build/userspace/paxos-kv')
 
 
 def run(top, *words):
     return subprocess.run(words, cwd=top, check=True, stdout=subprocess.PIPE, text=True).stdout
 
 
-def fill_home(top, home):
+def fill_home(top, home, joined):
     tree, cache = home / 'paxos', home / '.cache/paxos'
-    run(top, 'scripts/prepare', 'paxosctl')
+    run(top, 'scripts/prepare', 'applications' if joined else 'paxosctl')
     kernel = Path(run(top, 'tests/vm/kernel', 'stock-6.12').strip())
     release = (kernel / 'release').read_text().strip()
 
     tree.mkdir()
     cache.mkdir(parents=True)
     run(top, 'cp', '-rL', '--parents', 'Makefile', 'scripts', 'tests/vm', 'userspace/completion',
-        'build/userspace/paxosctl', f'build/{release}/paxos.ko', tree)
+        'build/userspace/paxosctl', f'build/{release}/paxos.ko',
+        *(APPLICATIONS if joined else ()), tree)
     run(top, 'cp', '-a', kernel, *kernel.parent.glob('qemu-*'), cache)
     (tree / 'scripts/prepare').write_text('#!/bin/sh\n')
     (tree / 'tests/vm/kernel').write_text(f'#!/bin/sh\necho {cache / kernel.name}\n')
@@ -37,14 +40,14 @@ def fill_home(top, home):
 
 
 @contextlib.contextmanager
-def ordinary_make(top):
+def ordinary_make(top, joined=False):
     """Yields the command that stands for "make" in that tree."""
     if os.geteuid() != 0:
         yield ['make', '-s', '-C', str(top)]
         return
     # TMPDIR may be out of the user's reach, too.
     with tempfile.TemporaryDirectory(prefix='paxos-shell.', dir='/var/tmp') as home:
-        tree = fill_home(top, Path(home))
+        tree = fill_home(top, Path(home), joined)
         yield ['setpriv', '--reuid', UID, '--regid', UID, '--clear-groups',
                'env', '-i', '-C', str(tree), f'HOME={home}', 'PATH=/usr/bin:/bin', 'TERM=dumb',
                'make', '-s']

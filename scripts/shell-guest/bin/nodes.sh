@@ -5,6 +5,10 @@
 
 # shellcheck disable=SC2034	# the commands read it
 tracing=/sys/kernel/tracing/instances/shell
+# An emulated machine may stand still for a second, and its user may delay the links.
+timers=(heartbeat 500 timeout 3000 5000)
+alone=()
+[ "$NODES" != 1 ] || alone=(alone)
 
 die() {
 	echo "${0##*/}: $1" >&2
@@ -24,6 +28,18 @@ is_down() {
 	[ -e "/run/nodes/$1.down" ]
 }
 
+check_joined() {
+	[ "$JOIN" = 1 ] || die 'this command needs "make shell JOIN=1"'
+}
+
+check_all_up() {
+	local node
+
+	for ((node = 1; node <= NODES; node++)); do
+		on "$node" true
+	done
+}
+
 # enter N COMMAND...: become that command in the namespaces of a node
 enter() {
 	exec nsenter --net="/run/netns/n$1" --mount="/run/nodes/$1" env -C "$PWD" -- "${@:2}"
@@ -40,10 +56,33 @@ retry() {
 	"${@:2}"
 }
 
+# join_group NAME
+join_group() {
+	local node hosts=()
+
+	for ((node = 1; node <= NODES; node++)); do
+		hosts+=("10.0.0.$node")
+	done
+	paxosctl cluster create "$1" "${hosts[@]}" file "/run/$1.cluster" "${timers[@]}" || return
+	for ((node = 1; node <= NODES; node++)); do
+		on "$node" paxosctl cluster join "/run/$1.cluster" "${alone[@]}" timeout 60000 || return
+	done
+}
+
+# start_kv N: start paxos-kv on the group that "start-kv" has recorded
+start_kv() {
+	setsid on "$1" paxos-kv "$(</run/nodes/kv)" </dev/null >>"/run/nodes/$1.kv.log" 2>&1 &
+	echo $! >"/run/nodes/$1.kv.pid"
+}
+
 # start_node N: do what systemd would do at a boot
 start_node() {
 	if [ "$JOIN" = 1 ]; then
+		# The stores of paxos-kv share the disk, and so the power failures, of the journals.
+		on "$1" busybox sh -ec 'mkdir -p /var/lib/paxos/.kv
+			mount --bind /var/lib/paxos/.kv /var/lib/paxos-kv'
 		setsid --fork on "$1" paxosctl service run </dev/null >>"/run/nodes/$1.log" 2>&1
+		[ ! -e /run/nodes/kv ] || start_kv "$1"
 	else
 		on "$1" paxosctl group sync "/run/nodes/$1.conf" keep
 	fi
