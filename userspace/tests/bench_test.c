@@ -428,6 +428,8 @@ static void few_long_waits_for_a_cpu_show_a_busy_host(void)
 	f.time = 1000 * f.requests;
 	f.cpu_wait = f.time / 3;
 	check(verdict(&f) == VERDICT_BUSY_HOST);
+	f.real_time = true;
+	check(verdict(&f) == VERDICT_BUSY_REAL_TIME);
 }
 
 static void backlog_is_no_waking(void)

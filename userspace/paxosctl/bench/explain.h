@@ -35,6 +35,7 @@ struct figures {
 	/* The bench measures these itself. */
 	bool reads;
 	bool paced;		/* requests come due at a rate, also during a stall */
+	bool real_time;		/* the bench runs with a real-time priority */
 	uint64_t size;		/* bytes of each value, 0 for reads */
 	uint64_t requests;	/* at least 1 */
 	uint64_t time;		/* the length of the run */
@@ -121,6 +122,7 @@ enum bench_verdict {
 	VERDICT_LOAD,
 	VERDICT_MODULE,
 	VERDICT_BUSY_HOST,
+	VERDICT_BUSY_REAL_TIME,	/* a real-time priority has not helped */
 	VERDICT_WAKING,
 	VERDICT_QUEUE,
 	VERDICT_SANDBOX,

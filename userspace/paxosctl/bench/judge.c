@@ -150,7 +150,7 @@ static struct suspect suspect_waking(const struct figures *f, const struct divis
 	if (s.time == UNMEASURED)
 		s.time = MIN(MAX(f->late, for_cpu), above_floor);
 	if (for_cpu >= s.time / 2)
-		s.verdict = VERDICT_BUSY_HOST;
+		s.verdict = f->real_time ? VERDICT_BUSY_REAL_TIME : VERDICT_BUSY_HOST;
 	else if (in_flight(f) >= CROWD)
 		s.verdict = VERDICT_LOAD;
 	return s;

@@ -4,6 +4,7 @@
  * run: its figures stay UNMEASURED, like those that an older module lacks.
  */
 #include <inttypes.h>
+#include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -60,6 +61,14 @@ static uint64_t read_cpu_wait(void)
 	fields = fscanf(file, "%*s %" SCNu64 " %" SCNu64, &ns, &slices);
 	fclose(file);
 	return fields == 2 && slices ? ns / 1000 : UNMEASURED;
+}
+
+/* Only the real-time policies have a priority above 0. */
+static bool has_real_time_priority(void)
+{
+	struct sched_param param;
+
+	return !sched_getparam(0, &param) && param.sched_priority > 0;
 }
 
 static struct totals read_totals(const struct observer *o)
@@ -308,6 +317,7 @@ void observer_report(struct observer *o, struct figures *f)
 	report_totals(o, f);
 	look(o);
 	f->elections = o->events ? o->elections : UNMEASURED;
+	f->real_time = has_real_time_priority();
 	f->sandbox = sandbox_root();
 	report_group(o, f, &traffic);
 	if (!f->sandbox)

@@ -54,6 +54,10 @@ static const struct {
 		"busy-host",
 		"waking the program, because this host is busy; give the program a free CPU, or run it with \"chrt -f 1\"",
 	},
+	[VERDICT_BUSY_REAL_TIME] = {
+		"busy-host",
+		"waking the program, because interrupts or other real-time tasks keep this host busy; give the program a free CPU",
+	},
 	[VERDICT_WAKING] = {
 		"waking",
 		"waking the program; look for deep idle states with \"cpupower idle-info\", and for a busy host or hypervisor",
