@@ -115,12 +115,20 @@ static int fail_object(const char *word)
  */
 int ctl_run(struct ctl *ctl, int argc, char **argv)
 {
+	char *help[3] = { NULL };
 	size_t i;
 	int rc;
 
-	if (!strcmp(*argv, "help")) {
+	if (!strcmp(*argv, "help") && (argc == 1 || *argv[1] == '-' || !strcmp(argv[1], "help"))) {
 		ctl_usage(stdout);
 		return ctl_flush(ctl, EXIT_DONE);
+	}
+	/* Drop further words: with them, "help propose g" would propose a value. */
+	if (!strcmp(*argv, "help")) {
+		help[0] = argv[1];
+		help[1] = argv[0];
+		argv = help;
+		argc = 2;
 	}
 	for (i = 0; i < ARRAY_SIZE(objects); i++) {
 		if (strcmp(*argv, objects[i].name))
