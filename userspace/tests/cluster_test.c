@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* These tests cover the errors of "paxosctl cluster" that depend on the resolver or on a disk. */
+/* The errors of "paxosctl cluster" that depend on the resolver or on a disk, and invitations. */
+#include <endian.h>
 #include <linux/magic.h>
+#include <linux/paxos_wire.h>
 #include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +11,8 @@
 #include <unistd.h>
 
 #include "cluster/cluster.h"
+#include "cluster/invitation.h"
+#include "maintenance/trim.h"
 #include "tap.h"
 
 static int saved, errors;
@@ -76,10 +80,63 @@ static void only_a_missing_device_counts_as_detached(void)
 	check(!disk_is_detached(""));
 }
 
+/* Add a change of the membership @base. A @learner has the address 0.0.0.@host. */
+static void add_change(struct invitation *in, uint64_t base, uint64_t voters, uint8_t learner,
+		       uint8_t host)
+{
+	const uint32_t seats = nodes_count(voters) + !!learner;
+	struct {
+		struct paxos_wire_change change;
+		struct paxos_wire_seat seat[4];
+	} value = { { .base = htobe64(base), .options.voters = htobe64(voters) } };
+	const struct paxosnl_entry entry = {
+		.kind = PAXOS_KIND_MEMBERSHIP, .value = &value,
+		.length = (uint32_t)(sizeof(value.change) + seats * sizeof(*value.seat)),
+	};
+
+	value.change.seats = (uint8_t)seats;
+	value.seat[seats - 1] = (struct paxos_wire_seat){ learner, 4, .addr[3] = host };
+	invitation_add_entry(in, &entry);
+}
+
+static bool has_won(const struct invitation *in, uint32_t host)
+{
+	return in->first.family == AF_INET && be32toh(in->first.v4.s_addr) == host;
+}
+
+static void first_invitation_for_an_id_wins(void)
+{
+	struct invitation in = { .node = 4, .voters = 7 };
+
+	add_change(&in, 0, 7, 5, 50);
+	check(!in.first.family);
+	add_change(&in, 0, 7, 4, 40);
+	add_change(&in, 0, 7, 4, 41);
+	check(has_won(&in, 40));
+}
+
+/* The first change is a removal, a demotion, or the return of a vote. */
+static void invitation_behind_another_change_is_void(void)
+{
+	static const uint8_t changes[][2] = { { 3, 0 }, { 3, 3 }, { 7, 0 } };
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(changes); i++) {
+		struct invitation in = { .node = 4, .voters = 7 };
+
+		add_change(&in, 0, changes[i][0], changes[i][1], 30);
+		add_change(&in, 0, 7, 4, 40);
+		add_change(&in, 9, changes[i][0], 4, 41);
+		check(has_won(&in, 41));
+	}
+}
+
 int main(void)
 {
 	run(unknown_host_may_be_a_mistyped_option);
 	run(journal_in_memory_names_the_option);
 	run(only_a_missing_device_counts_as_detached);
+	run(first_invitation_for_an_id_wins);
+	run(invitation_behind_another_change_is_void);
 	return finish();
 }

@@ -6,10 +6,13 @@
 #include <errno.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "cluster.h"
 #include "config/host.h"
 #include "group/group.h"
+#include "invitation.h"
+#include "peer/census.h"
 #include "trim/trim.h"
 
 /* Read the running group. Only a node that has the log knows the hosts. */
@@ -118,22 +121,64 @@ bool cluster_answers(struct ctl *ctl, const char *name, uint32_t node)
 	return false;
 }
 
-/* Make all members know a node as a learner, and promote it at once if it has joined already. */
-static int invite(struct ctl *ctl, const struct paxosnl_member *member, bool promote,
-		  uint32_t timeout)
+/* Both "add" and "remove" wait for a quorum, so say at once that there is none. */
+static void note_no_quorum(struct ctl *ctl, const char *name)
 {
-	int rc = paxosnl_member_new(ctl->nl, member);
+	struct census c = { ctl->nl, name };
+	const struct margin_facts *f = &c.facts;
 
-	if (rc && rc != -EEXIST)
-		return fail_kernel(ctl->nl, "cannot add member %u to \"%s\"", member->node,
-				   member->group);
-	note(ctl, "waiting for the voters to record node %u", member->node);
-	rc = voters_introduce(ctl, member->group, member->node, timeout);
-	if (!rc && promote && cluster_answers(ctl, member->group, member->node)) {
-		note(ctl, "waiting for node %u to catch up and vote", member->node);
-		rc = voters_change(ctl, member->group, member->node, PAXOS_ROLE_VOTER, timeout);
+	if (!census_look(&c) && nodes_count(f->present.nodes & f->up) < margin_quorum(&f->present))
+		note(ctl, "too few voters are up for a change: restore the quorum first; \"paxosctl cluster status %s\" says how, and when to recover the group instead",
+		     name);
+}
+
+/* Choose the node for the address of @member, and add it to @s unless it @votes already. */
+static int place_host(struct ctl *ctl, struct stored *s, const char *host,
+		      struct paxosnl_member *member, bool *votes)
+{
+	member->node = node_for(ctl, s, &member->address);
+	if (!member->node)
+		return fail("group \"%s\" has %d nodes already", member->group, PAXOS_NODE_MAX);
+	*votes = voters_include(ctl, member->group, member->node);
+	if (*votes)
+		return EXIT_DONE;
+	if (member->node == s->spec.group.node)
+		return fail("this host is the learner %s: run the command on a voter", host);
+	s->member[member->node - 1] = *member;
+	return host_check(s, nodes_only(member->node)) ? EXIT_REFUSED : EXIT_DONE;
+}
+
+/* Make all members know a host as a learner. A file that cannot be written changes nothing. */
+static int invite(struct ctl *ctl, const char *host, struct paxosnl_member *member,
+		  char path[PATH_MAX], bool promote, uint32_t timeout)
+{
+	const uint64_t end = now_ms() + timeout;
+	struct invitation_start start;
+	bool votes, won = false;
+	struct stored s;
+	int rc;
+
+	note_no_quorum(ctl, member->group);
+	for (;;) {
+		rc = invitation_begin(ctl, member->group, end, &start) ? :
+		     read_group(ctl, member->group, &s) ? :
+		     place_host(ctl, &s, host, member, &votes) ? :
+		     file_export(&s, path, promote && !votes ? member->node : 0) ? :
+		     invitation_record(ctl, &start, member, end, &won);
+		if (rc || won)
+			return rc;
+		note(ctl, "another host was invited as node %u first", member->node);
+		unlink(path);
 	}
-	return rc ? : stored_update(ctl, member->group);
+}
+
+/* A host that has joined already waits for no further command. */
+static int promote_if_joined(struct ctl *ctl, const char *name, uint32_t node, uint32_t timeout)
+{
+	if (voters_include(ctl, name, node) || !cluster_answers(ctl, name, node))
+		return EXIT_DONE;
+	note(ctl, "waiting for node %u to catch up and vote", node);
+	return voters_change(ctl, name, node, PAXOS_ROLE_VOTER, timeout);
 }
 
 static void note_absence(struct ctl *ctl, const char *name, uint32_t node)
@@ -163,28 +208,23 @@ static int cluster_add(struct ctl *ctl, int argc, char **argv)
 		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
 	};
 	struct stored s;
-	bool votes;
+	bool votes = false;
 	int rc;
 
 	rc = begin_with_host(ctl, argc, argv, &member.group, &host, args, ARRAY_SIZE(args)) ? :
-	     read_group(ctl, member.group, &s) ? : resolve(&s, host, &member.address);
+	     read_group(ctl, member.group, &s) ? : resolve(&s, host, &member.address) ? :
+	     place_host(ctl, &s, host, &member, &votes);
 	if (rc)
 		return rc;
-	member.node = node_for(ctl, &s, &member.address);
-	if (!member.node)
-		return fail("group \"%s\" has %d nodes already", member.group, PAXOS_NODE_MAX);
-	votes = voters_include(ctl, member.group, member.node);
-	if (!votes && member.node == s.spec.group.node)
-		return fail("this host is the learner %s: run the command on a voter", host);
-	if (!votes)
-		s.member[member.node - 1] = member;
-	if (!votes && host_check(&s, 1ull << (member.node - 1)))
-		return EXIT_REFUSED;
-	rc = file_export(&s, path, votes || learner ? 0 : member.node);
-	if (!rc && !votes)
-		rc = invite(ctl, &member, !learner, timeout);
-	else if (!rc)
-		rc = quorum_await_known(ctl, member.group, now_ms() + timeout);
+	if (votes) {
+		rc = file_export(&s, path, 0) ? :
+		     quorum_await_known(ctl, member.group, now_ms() + timeout);
+	} else {
+		rc = invite(ctl, host, &member, path, !learner, timeout);
+		if (!rc && !learner)
+			rc = promote_if_joined(ctl, member.group, member.node, timeout);
+		rc = rc ? : stored_update(ctl, member.group);
+	}
 	if (rc)
 		return rc;
 	note_absence(ctl, member.group, member.node);
@@ -211,13 +251,15 @@ static int cluster_export(struct ctl *ctl, int argc, char **argv)
 }
 
 /* A repeated removal succeeds. But after a typing error, a dead voter must not stay unnoticed. */
-static void warn_unknown(const struct stored *s, const struct paxosnl_address *address)
+static void warn_unknown(const struct stored *s, const char *host,
+			 const struct paxosnl_address *address)
 {
 	char text[ADDRESS_MAX];
 	uint32_t i;
 
-	fail("warning: nothing is removed, because no member of \"%s\" has the address %s",
-	     s->spec.name, address_format(address, text));
+	fail("warning: nothing is removed, because no member of \"%s\" has the %s %s",
+	     s->spec.name, address->family ? "address" : "node id",
+	     address->family ? address_format(address, text) : host);
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
 		if (i + 1 == s->spec.group.node || s->member[i].node)
 			fail("node %u is %s", i + 1,
@@ -256,6 +298,29 @@ static uint32_t half_removed(struct ctl *ctl, const char *name,
 	return node;
 }
 
+/* Like resolve(), but @host may be a node id. If no node has that id, the family is 0. */
+static int resolve_member(struct ctl *ctl, const struct stored *s, const char *host,
+			  struct paxosnl_address *address)
+{
+	struct paxosnl_member member;
+	uint64_t node;
+	int error;
+
+	if (!*host || host[strspn(host, "0123456789")])
+		return resolve(s, host, address);
+	if (!number_parse(host, 1, PAXOS_NODE_MAX, &node))
+		return fail("invalid node id \"%s\": expected 1 to %d", host, PAXOS_NODE_MAX);
+	if (node == s->spec.group.node) {
+		*address = *spec_address(&s->spec);
+		return EXIT_DONE;
+	}
+	error = paxosnl_member_get(ctl->nl, s->spec.name, (uint32_t)node, &member);
+	if (error && error != -ENOENT)
+		return fail_kernel(ctl->nl, "member %s of \"%s\"", host, s->spec.name);
+	*address = error ? (struct paxosnl_address){ .family = 0 } : member.address;
+	return EXIT_DONE;
+}
+
 /* A removed node may repeat its own removal, so the hosts are not read by read_group(). */
 static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 {
@@ -278,13 +343,14 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 		rc = stored_from_kernel(ctl, name, &s);
 	else
 		rc = read_group(ctl, name, &s);
-	rc = rc ? : resolve(&s, host, &address);
+	rc = rc ? : resolve_member(ctl, &s, host, &address);
 	if (rc)
 		return rc;
 	node = host_node(&s, &address) ? : half_removed(ctl, name, &address);
 	if (!node) {
-		warn_unknown(&s, &address);
+		warn_unknown(&s, host, &address);
 	} else if (voters_include(ctl, name, node)) {
+		note_no_quorum(ctl, name);
 		note(ctl, "waiting for the voters to remove node %u", node);
 		rc = voters_remove(ctl, name, node, timeout, force);
 	} else if (node == s.spec.group.node || !s.member[node - 1].node) {
@@ -304,6 +370,10 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 }
 
 static const struct command commands[] = {
+	{ "status", cluster_status,
+	  "status [ NAME [ skip-alarms ] ]\n"
+	  "       Show all hosts, their faults with remedies, and how many voters may still fail.\n"
+	  "       The exit status is 2 if a host has a fault." },
 	{ "create", cluster_create,
 	  "create NAME HOST... [ file FILE ] [ id N ] [ log-size N ] [ trim POLICY ]\n"
 	  "                        [ window N ] [ window-bytes N ] [ fast ] [ quorum fast N ]\n"
@@ -324,10 +394,6 @@ static const struct command commands[] = {
 	  "       winner: the logs have diverged; give up the snapshots too, for node N's log.\n"
 	  "       wait: wait for the other hosts of a new group. alone: found a group of one.\n"
 	  "       node: this host's node; needed if the file has its public address behind NAT." },
-	{ "status", cluster_status,
-	  "status [ NAME [ skip-alarms ] ]\n"
-	  "       Show all hosts, their faults with remedies, and how many voters may still fail.\n"
-	  "       The exit status is 2 if a host has a fault." },
 	{ "add", cluster_add,
 	  "add NAME HOST [ learner ] [ file FILE ] [ timeout MS ]\n"
 	  "       Invite a host, and write the file for \"cluster join\" on that host." },
@@ -339,8 +405,8 @@ static const struct command commands[] = {
 	  "       Run this on each host that has a new address. HOST is that address, and N=HOST\n"
 	  "       that of node N. local: this host's private address, if NAT translates HOST." },
 	{ "remove", cluster_remove,
-	  "remove NAME HOST [ timeout MS ] [ force ]\n"
-	  "       Take a host out of the group. Then run \"cluster leave\" on that host.\n"
+	  "remove NAME { HOST | N } [ timeout MS ] [ force ]\n"
+	  "       Take a host, or node N, out of the group. Then run \"cluster leave\" on that host.\n"
 	  "       force: even if only that host has an application's state or some entries,\n"
 	  "       or if the group would have to wait for a late voter." },
 	{ "leave", cluster_leave,

@@ -41,7 +41,7 @@ static int await_spare(struct ctl *ctl, const struct stored *s)
 		note(ctl, "waiting for the voters to remove this host");
 	while (!is_spare(ctl, s)) {
 		if (now_ms() >= end) {
-			fail("group \"%s\" may need this host: run \"paxosctl cluster remove %s HOST\" first and keep the group running here, or add \"force\" to destroy its journal",
+			fail("group \"%s\" may need this host: run \"paxosctl cluster remove %s HOST\" first, on a host that reaches a quorum, and keep the group running here, or add \"force\" to destroy its journal",
 			     name, name);
 			return EXIT_REFUSED;
 		}

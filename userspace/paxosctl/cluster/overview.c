@@ -233,6 +233,8 @@ static const char *explain_silence(int error)
 		return REFUSED_TEXT;
 	case ENXIO:
 		return "another node has that address";
+	case ESTALE:
+		return "it belongs to another group with this id";
 	case EPERM:
 		return "this user may not ask";
 	default:

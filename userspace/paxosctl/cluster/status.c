@@ -194,8 +194,9 @@ static int view_member_cb(const struct paxosnl_member *m, void *view)
 	r = view_add(v, m->node - 1, &m->address, m->role);
 	if (r->status && r->status->age && health_drop_passing(r->status))
 		r->status->age = STATUS_NONE;
-	if (m->stranger)
-		r->error = -ENXIO;
+	/* After a recovery, a dead host counts as a stranger, too. */
+	if (m->stranger && !member_is_silent(m))
+		r->error = -ESTALE;
 	if (member_is_silent(m) || m->stranger)
 		return 0;
 	/* A host that has failed just before the command is not yet silent for the kernel. */
