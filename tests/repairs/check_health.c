@@ -175,6 +175,7 @@ static void check_room(const struct host *h, const struct report *r)
 	const uint64_t rebuild = h->shares_disk ? 2 * w.state - old : w.state;
 	const bool requested = shows(r, SYMPTOM_SAVE_ROOM) && h->files.request.exists;
 	const bool calm = h->app.running && !h->app.work;
+	const bool fetch_waits = h->machine.status.obstacle == OBSTACLE_NO_ROOM;
 	const bool no_inodes = trims && lacks_inodes(h);
 	const bool read_only = trims && !writable && !no_inodes;
 
@@ -183,6 +184,7 @@ static void check_room(const struct host *h, const struct report *r)
 	expect(is_fault(r, SYMPTOM_TRIM_ROOM),
 	       writable && (!can_write(h) || (w.kind == APP_SAVING && free < old)),
 	       writable && free < MIB + (h->files.durable ? 0 : old), "a disk too full for a trim");
+	expect(is_fault(r, SYMPTOM_FETCH_ROOM), fetch_waits, fetch_waits, "a blocked fetch");
 	expect(shows(r, SYMPTOM_SAVE_ROOM), stores && tells_size(h) && free + old < w.state,
 	       stores && free < 2 * w.state + w.log_size, "a disk too full for a save");
 	expect(is_fault(r, SYMPTOM_SAVE_ROOM), requested, requested, "a blocked save");

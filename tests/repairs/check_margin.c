@@ -123,6 +123,14 @@ static uint64_t followers(const struct watch *watch)
 	return set;
 }
 
+/* A host whose disk takes no snapshot votes only until its log is full. */
+static bool cannot_trim(const struct host *h)
+{
+	if (h->machine.status.obstacle == OBSTACLE_NO_ROOM)
+		return true;
+	return w.policy != PAXOS_TRIM_MANUAL && !can_write(h);
+}
+
 /* The alert for a lost quorum must be right, too. Status @asks the members; the metrics do not. */
 static void check_count(const struct host *at, const struct watch *watch, bool asks)
 {
@@ -140,16 +148,20 @@ static void check_count(const struct host *at, const struct watch *watch, bool a
 		const bool tells = asks ? reaches(at, h) : h == at;
 		const bool shows_full = h->prefix == log_end(h) && (tells || stands);
 
+		if (tells && cannot_trim(h) && !is_late(h, watch))
+			lasting &= ~bit_of(h);
 		if (!is_late(h, watch) || (has_learned(h, watch) && !is_far_behind(h)))
 			continue;
 		lasting &= ~bit_of(h);
 		learning |= has_learned(h, watch) ? bit_of(h) : 0;
 		if (is_far_behind(h) || !h->needs_snapshot || shows_full)
 			most &= ~bit_of(h);
-		else if (!is_filling(h) && !stands && !has_failed_journal())
+		else if (!(f.full & bit_of(h)) && !is_filling(h) && !stands &&
+			 !has_failed_journal())
 			least |= bit_of(h) & voting();
 	}
-	require(margin.may_fail <= MAX(spare_among(lasting), 0), "6: a late voter replaces no other");
+	require(margin.may_fail <= MAX(spare_among(lasting), 0),
+		"6: a voter that is late or lacks room replaces no other");
 	require(margin.may_fail >= spare_among(flawless()), "6: status counts each flawless voter");
 	if (w.pending.nodes)
 		return;
@@ -224,6 +236,7 @@ static void check_glance(const struct host *at)
 		near |= is_far_behind(h) ? 0 : bit_of(h) & voting();
 		overtaken |= is_overtaken(h) ? bit_of(h) : 0;
 		sound |= h->journal || h->no_service || is_filling(h) ? 0 : bit_of(h);
+		sound &= h->free < ROOMY || cannot_trim(h) ? ~bit_of(h) : UINT64_MAX;
 	}
 	require(margin_count(&f).may_fail <= spare_among(near) &&
 		margin_count(&f).may_fail >= spare_among(near & sound & ~overtaken),
@@ -321,6 +334,7 @@ static void check_new_voters(const struct host *at, const struct host *subject, 
 {
 	const struct margin_voters next = voters_after(subject, votes);
 	const bool removes = w.voters.nodes & ~next.nodes;
+	const uint64_t full = take_census(at, watch).full;
 	uint64_t ready = 0;
 	bool is_slow;
 
@@ -336,8 +350,8 @@ static void check_new_voters(const struct host *at, const struct host *subject, 
 		    !(removes && h->journal))
 			ready |= h->up ? bit_of(h) : 0;
 	require(is_quorum(&next, ready), "6: a change waits for a late voter or a dead disk");
-	if (removes && !is_slow && !is_filling(subject))
-		require(is_quorum(&next, ready & ~take_census(at, watch).full),
+	if (removes && !is_slow && !is_filling(subject) && !(full & bit_of(subject)))
+		require(is_quorum(&next, ready & ~full),
 			"6: a removal waits for a voter whose log fills up");
 }
 

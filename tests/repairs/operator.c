@@ -98,6 +98,9 @@ static void follow_symptom(struct host *h, enum symptom_kind kind, uint64_t numb
 	case SYMPTOM_LOG_SHORT:
 		w.log_size = MAX(w.log_size, number);
 		break;
+	case SYMPTOM_FETCH_ROOM:
+		h->free += w.state;
+		break;
 	case SYMPTOM_TRIM_ROOM:
 	case SYMPTOM_SAVE_ROOM:
 	case SYMPTOM_REBUILD_ROOM:
@@ -157,8 +160,6 @@ bool follow_health(struct host *h, const struct report *r)
 	follow_log(h, r->log);
 	if (r->voter == VOTER_NO_JOURNAL || r->voter == VOTER_BAD_DISK)
 		mend_journal(h);
-	if (found && r->obstacle == OBSTACLE_NO_ROOM)
-		h->free += w.state;
 	if (r->reported)
 		h->app.reports = PAXOSNL_HEALTH_GOOD;
 	if (r->no_service)

@@ -45,13 +45,25 @@ static void add_hello(struct margin_facts *f, const struct host *h, const struct
 	}
 }
 
+/* Does health report the fault "no-room"? */
+static bool finds_no_room(const struct host *h)
+{
+	const struct health_facts f = { .node = host_facts(h), .rebuild = h->machine.status };
+	const struct health_verdict verdict = health_judge(&f);
+
+	for (enum symptom_kind kind = SYMPTOM_READ_ONLY; kind <= SYMPTOM_REBUILD_ROOM; kind++)
+		if (verdict.symptom[kind].severity == SEVERITY_FAULT)
+			return true;
+	return false;
+}
+
 static void add_health(struct margin_facts *f, const struct host *h, const struct watch *watch)
 {
 	if (h->journal == JOURNAL_OLD_COPY)
 		f->rolled_back |= bit_of(h);
 	if (h->journal == JOURNAL_DEAD_DISK)
 		f->bad_disk |= bit_of(h);
-	if (judge_log(h, watch))
+	if (judge_log(h, watch) || finds_no_room(h))
 		f->full |= bit_of(h);
 }
 
@@ -129,7 +141,7 @@ struct report group_health(const struct host *h, const struct watch *watch)
 		.log = judge_log(h, watch), .verdict = health_judge(&f), .remedy = f.remedy,
 		.reported = health_judge_report(h->app.reports, false),
 		.without_alarms = health_judge_report(h->app.reports, true),
-		.no_service = h->no_service, .obstacle = f.rebuild.obstacle,
+		.no_service = h->no_service,
 	};
 
 	for_each_host(m)

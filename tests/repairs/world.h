@@ -283,7 +283,6 @@ struct report {
 	struct remedy remedy;
 	enum severity reported;	/* by the application */
 	enum severity without_alarms;
-	enum rebuild_obstacle obstacle;
 	enum voter_state voter;
 	bool no_service;
 };

@@ -243,6 +243,8 @@ struct health_verdict health_judge(const struct health_facts *f)
 	judge_saving(&f->node, &verdict);
 	judge_log_size(f, &verdict);
 	judge_room(&f->node, &verdict);
+	if (f->rebuild.obstacle == OBSTACLE_NO_ROOM)
+		fault(&verdict, SYMPTOM_FETCH_ROOM, 0);
 	if (f->keeper)
 		warning(&verdict, SYMPTOM_BEGAN_LATE, 0);
 	if (f->later_format)

@@ -32,6 +32,7 @@ enum symptom_kind {
 	SYMPTOM_READ_ONLY,
 	SYMPTOM_TRIM_ROOM,	/* [the free bytes that a trim needs] */
 	SYMPTOM_TRIM_INODES,	/* [the free inodes that it needs] */
+	SYMPTOM_FETCH_ROOM,
 	SYMPTOM_SAVE_ROOM,	/* [the bytes to free] */
 	SYMPTOM_REBUILD_ROOM,	/* [likewise] */
 	SYMPTOM_HUNG,		/* [for how many ms] */

@@ -39,7 +39,7 @@ struct margin_facts {
 	uint64_t lost;		/* they have another incarnation than the membership names */
 	uint64_t bad_disk;	/* the probe of the disk has failed or hangs */
 	uint64_t unsaved;	/* their journals lack the trial write that precedes a removal */
-	uint64_t full;		/* their logs fill up, and are not trimmed */
+	uint64_t full;		/* their logs are not trimmed, or their disks lack the room */
 	uint64_t no_candidate;
 	struct margin_log log[PAXOS_NODE_MAX];	/* valid for those that are up */
 };

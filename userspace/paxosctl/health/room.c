@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The texts for a directory that lacks room for the next trim, for a save, or for a rebuild. */
+/* The texts for a directory that lacks room for the next trim, a fetch, a save or a rebuild. */
 #include <inttypes.h>
 
 #include "check.h"
@@ -18,6 +18,8 @@ void tell_room(struct health *h)
 			  "the next trim needs %" PRIu64 " free inodes in %s",
 			  s[SYMPTOM_TRIM_INODES].number, dir))
 		h->finding[h->count - 1].remedy = "delete files on that file system; see \"df -i\"";
+	found_symptom(h, SYMPTOM_FETCH_ROOM, IS_NO_ROOM, 0,
+		      "this node needs a snapshot from a member, which does not fit into %s", dir);
 	found_symptom(h, SYMPTOM_SAVE_ROOM, IS_NO_ROOM, 0, "%s %" PRIu64 " more free bytes in %s",
 		      s[SYMPTOM_SAVE_ROOM].severity == SEVERITY_FAULT ?
 		      "a copy of the state is needed, and takes" :

@@ -174,12 +174,19 @@ static uint32_t told_by_id(const char *id)
 	return 0;
 }
 
+/* A voter that cannot store a snapshot stops voting when its log is full, however empty it is. */
+static bool lacks_room(const char *id, bool fault)
+{
+	return fault && !strcmp(id, "no-room");
+}
+
 uint32_t status_told(const struct status *s)
 {
 	uint32_t n, told = 0;
 
 	for (n = 0; n < s->count; n++) {
-		if (!strncmp(s->finding[n].text, FILLING, strlen(FILLING)))
+		if (!strncmp(s->finding[n].text, FILLING, strlen(FILLING)) ||
+		    lacks_room(s->finding[n].id, s->finding[n].fault))
 			told |= TOLD_FULL;
 		told |= told_by_id(s->finding[n].id);
 	}
@@ -187,17 +194,22 @@ uint32_t status_told(const struct status *s)
 }
 
 /* A busy log is filling most of the time, so only the service's last check can tell. */
-static bool log_stays_full(const char *name, const struct paxosnl_group *g)
+static bool log_will_be_full(const char *name, const struct paxosnl_group *g)
 {
 	struct verdict v;
 	uint32_t i;
 
-	if (!group_filling(g) || !report_read_verdict(name, &v))
+	if (!report_read_verdict(name, &v))
 		return false;
-	for (i = 0; i < v.count; i++)
-		if (told_by_id(v.finding[i].id) == TOLD_FULL ||
-		    !strcmp(v.finding[i].id, "application-stalled"))
+	for (i = 0; i < v.count; i++) {
+		const char *id = v.finding[i].id;
+
+		if (lacks_room(id, v.finding[i].fault))
 			return true;
+		if (group_filling(g) &&
+		    (told_by_id(id) == TOLD_FULL || !strcmp(id, "application-stalled")))
+			return true;
+	}
 	return false;
 }
 
@@ -210,7 +222,7 @@ static uint32_t worst_of_journal(const struct paxosnl *nl, const char *name,
 		return TOLD_ROLLED_BACK;
 	if (disk.error || disk_report_hangs(&disk))
 		return TOLD_BAD_DISK;
-	return log_stays_full(name, g) ? TOLD_FULL : 0;
+	return log_will_be_full(name, g) ? TOLD_FULL : 0;
 }
 
 /*
