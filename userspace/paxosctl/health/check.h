@@ -116,6 +116,7 @@ struct sends {
  * @dropped: likewise
  * @facts: the one reading of the node's directory, and the members' answers
  * @verdict: the judgement of these
+ * @application_node: if it has stalled here, a host where the application runs; 0 = none is known
  * @has_rebuild: the helper has told its phase
  * @count: number of findings
  * @finding: the findings
@@ -147,6 +148,7 @@ struct health {
 	uint64_t dropped;
 	struct health_facts facts;
 	struct health_verdict verdict;
+	uint32_t application_node;
 	bool has_rebuild;
 	size_t count;
 	struct finding finding[FINDINGS_MAX];
@@ -161,8 +163,18 @@ void found_warning(struct health *h, enum finding_kind kind, uint32_t node, cons
 bool found_symptom(struct health *h, enum symptom_kind symptom, enum finding_kind kind,
 		   uint32_t node, const char *format, ...) __attribute__((format(printf, 5, 6)));
 #define found_doubt(h, ...)	((h)->watch.doubts = true, found_fault(h, __VA_ARGS__))
+bool has_fault(const struct health *h, enum finding_kind kind);
 const char *kind_id(enum finding_kind kind);
 const char *finding_remedy(const struct health *h, const struct finding *f, char text[ERROR_MAX]);
+
+/* instead.c */
+
+const char *remedy_instead(const struct health *h, enum finding_kind kind);
+
+/* recovery.c */
+
+bool knows_voters(const struct health *h);
+bool recovery_is_last_resort(const struct health *h);
 
 /* A look consists of these checks, which only ask the kernel and read small files. */
 
@@ -185,6 +197,7 @@ bool found_address_gone(struct health *h, const struct paxosnl_address *local,
 void check_drops(struct health *h);
 void check_elections(struct health *h);
 void check_tcp(struct health *h);
+void ask_remaining_voters(struct health *h);
 void check_state(struct health *h);
 void tell_room(struct health *h);
 void check_placement(struct health *h);

@@ -9,11 +9,14 @@
 #define RETRY	"mend the cause, and the service tries again; see \"journalctl -u paxosd\""
 #define REPLACE	"follow \"Replace a disk\" in the manual"
 #define RENEW	"\"paxosctl cluster join %g replace\""
+#define FIRST_TRIM \
+	"if it stays down and has no application, run \"paxosctl log trim %g to N\" on each other host, with the log's first instance"
 
 /*
  * In a remedy, %g stands for the group, %n for the member, and %i, %d, %a and %l for this node's
  * id, its directory, its address for the members, and its local one. A group that is not stored
- * gets the second remedy, if there is one. Each id needs an entry in admin/repair.rst.
+ * gets the second remedy, if there is one. Each id needs an entry in admin/repair.rst. If the
+ * state of the group can make a command of a remedy fail, the kind also needs a row in instead.c.
  */
 static const struct {
 	const char *id;
@@ -109,7 +112,7 @@ static const struct {
 		"start node %n, or finish the restore or the join there; if that host is gone for good, run \"paxosctl cluster remove %g HOST\"",
 	},
 	[IS_VOTER_SILENT] = { "voter-silent",
-		"see \"paxosctl group health %g\" on node %n, and allow UDP at the group's port; if that host is gone for good, run \"paxosctl cluster remove %g HOST\"",
+		"see \"paxosctl group health %g\" on node %n, and allow UDP at the group's port; if that host is gone for good, run \"paxosctl cluster remove %g HOST\" on a voter",
 		"start the group on node %n, and allow UDP at its port; if that host is gone for good, run \"paxosctl member del %g node %n\"",
 	},
 	[IS_VOTER_DISK] = { "voter-disk", "see \"paxosctl group health %g\" on node %n" },
@@ -142,7 +145,8 @@ static const struct {
 		"see \"journalctl -u paxosd\", mend the cause, and run \"systemctl restart paxosd\"",
 	},
 	[IS_TRIM_WAITS] = { "trim-waits",
-		"run \"systemctl start paxosd\" on node %n, and allow TCP; if it stays down and has no application, run \"paxosctl log trim %g to N\" once, with the log's first instance",
+		"run " SERVICE " on node %n, and allow TCP; " FIRST_TRIM,
+		"start the group and a helper on node %n, and allow TCP; " FIRST_TRIM,
 	},
 	[IS_TCP_CLOSED] = { "tcp-closed",
 		"allow TCP at the group's port on node %n, and run " SERVICE " there",
@@ -270,6 +274,16 @@ bool found_symptom(struct health *h, enum symptom_kind symptom, enum finding_kin
 	return severity == SEVERITY_FAULT;
 }
 
+bool has_fault(const struct health *h, enum finding_kind kind)
+{
+	size_t i;
+
+	for (i = 0; i < h->count; i++)
+		if (h->finding[i].kind == kind && h->finding[i].fault)
+			return true;
+	return false;
+}
+
 const char *kind_id(enum finding_kind kind)
 {
 	return kinds[kind].id;
@@ -324,6 +338,7 @@ const char *finding_remedy(const struct health *h, const struct finding *f, char
 		snprintf(text, ERROR_MAX, "%s", f->remedy);
 		return text;
 	}
+	at = remedy_instead(h, f->kind) ? : at;
 	if (follows_from_own_network(h, f))
 		at = "mend the network of this host first; the other hosts may be healthy";
 	if (!at)

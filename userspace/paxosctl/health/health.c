@@ -105,6 +105,7 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 		return &h;
 	if (!h.hidden && !h.offline) {
 		check_tcp(&h);
+		ask_remaining_voters(&h);
 		check_state(&h);
 		check_scrub(&h);
 		check_applications(&h);

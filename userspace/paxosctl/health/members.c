@@ -41,9 +41,9 @@ static void check_voter(struct look *s, const struct paxosnl_member *member)
 	if (s->awaited & bit)
 		found_fault(h, IS_TRIM_WAITS, node,
 			    "the first trim waits for a host that may have an application: %s: voter node",
-			    member_is_silent(member) ?
-			    "start it, or run \"paxosctl log trim\" once if it has none" :
-			    "start its helper, and allow TCP at the group's port");
+			    !member_is_silent(member) ?
+			    "start its helper, and allow TCP at the group's port" :
+			    "start it, or on each other host run \"paxosctl log trim\" once if it has none");
 	if (state == VOTER_SILENT)
 		found_fault(h, h->st.group.key_missing & bit ? IS_OTHER_KEY : IS_VOTER_SILENT, node,
 			    "no message from voter node");
@@ -124,6 +124,17 @@ void check_members(struct health *h)
 	if (g->has_identity && !g->needs_snapshot && !w->fetched)
 		found_doubt(h, IS_FETCHING, 0, "this node is still fetching the log");
 	check_recovery(h);
+}
+
+/* Whether a silent voter can be removed depends on disks and logs of which no HELLO tells. */
+void ask_remaining_voters(struct health *h)
+{
+	struct census *c = &h->watch.census;
+
+	if (!h->watch.led || !has_fault(h, IS_VOTER_SILENT))
+		return;
+	census_ask_journals(c, h->voters & ~h->closed);
+	census_look(c);
 }
 
 /*

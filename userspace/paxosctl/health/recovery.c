@@ -2,16 +2,6 @@
 /* Has the group lost so many journals that only a recovery helps? */
 #include "check.h"
 
-static struct finding *finding_of(struct health *h, enum finding_kind kind)
-{
-	size_t i;
-
-	for (i = 0; i < h->count; i++)
-		if (h->finding[i].kind == kind)
-			return &h->finding[i];
-	return NULL;
-}
-
 /* A HELLO does not tell an old copy from a failed journal. Ask only if the answer matters. */
 static void ask_suspects(struct health *h)
 {
@@ -49,12 +39,27 @@ static bool follows_from_loss(enum finding_kind kind)
 	       kind == IS_NO_LEADER;
 }
 
-static bool knows_voters(struct health *h)
+bool knows_voters(const struct health *h)
 {
 	const struct census *c = &h->watch.census;
 
 	return c->group.has_identity && nodes_count(c->facts.present.nodes) == c->group.voters &&
-	       !finding_of(h, IS_REMOVED) && !finding_of(h, IS_SUPERSEDED);
+	       !has_fault(h, IS_REMOVED) && !has_fault(h, IS_SUPERSEDED);
+}
+
+/* Would a recovery be due, and possible, if the silent voters had lost their journals? */
+bool recovery_is_last_resort(const struct health *h)
+{
+	struct margin_facts worst = h->watch.census.facts;
+	struct recovery r;
+
+	/* These have remedies of their own, and a fault of this host's network is a partition. */
+	if (has_fault(h, IS_MAJORITY_LOST) || has_fault(h, IS_DIVERGED) || h->unreached)
+		return false;
+	/* A voter that has another key is up. */
+	worst.lost |= ~worst.up & ~h->st.group.key_missing;
+	r = margin_recovery(&worst);
+	return knows_voters(h) && r.lost && r.node;
 }
 
 /* This ends a look, because it replaces the remedies of other findings. */
@@ -69,7 +74,7 @@ void check_recovery(struct health *h)
 	r = margin_recovery(&h->watch.census.facts);
 	if (!r.lost || !r.node)
 		return;
-	if (!finding_of(h, IS_MAJORITY_LOST))
+	if (!has_fault(h, IS_MAJORITY_LOST))
 		found_fault(h, IS_MAJORITY_LOST, 0,
 			    "%u of %u voters have lost their journals or have old copies, so the group can never decide again",
 			    nodes_count(r.lost), h->st.group.voters);

@@ -13,6 +13,8 @@
 
 #define MIB		(1024 * 1024)
 
+#define STALLED		"the application has stalled: nothing is trimmed until it saves a snapshot"
+
 /* The file of an application that has failed. */
 struct failure {
 	bool saves;
@@ -60,8 +62,7 @@ void check_log(struct health *h)
 		found_doubt(h, IS_LOG_FILLING, 0, "the log is filling: the policy keeps too much");
 		break;
 	case LOG_AWAITS_SAVE:
-		found_stalled(h,
-			      "the application has stalled: nothing is trimmed until it saves a snapshot");
+		found_stalled(h, STALLED);
 		found_doubt(h, IS_STALLED, 0, "the log is filling: the snapshot is too old");
 		break;
 	case LOG_TRIM_LATE:
@@ -242,6 +243,26 @@ static void ask_members(struct health *h)
 	f->keeper = snapshot_kept_elsewhere(&h->st);
 }
 
+/* An application that runs must not be retired, and its stall here may be this host's fault. */
+static void explain_stall(struct health *h)
+{
+	const struct trim_view v = node_log(&h->facts.node);
+	struct finding *f;
+
+	if (h->facts.node.application.attached) {
+		h->application_node = h->st.group.node;
+		return;
+	}
+	h->application_node = nodes_first(plan_count(&h->st, &v, h->closed).live);
+	for (f = h->finding; h->application_node && f < h->finding + h->count; f++) {
+		if (strncmp(f->text, STALLED, strlen(STALLED)))
+			continue;
+		f->node = h->application_node;
+		snprintf(f->text, sizeof(f->text),
+			 "nothing is trimmed until this host gets a newer state from the application at node");
+	}
+}
+
 void check_state(struct health *h)
 {
 	struct failure application = { .saves = true }, reader = { .saves = false };
@@ -268,4 +289,6 @@ void check_state(struct health *h)
 	found_symptom(h, SYMPTOM_LATER_FORMAT, IS_LATER_FORMAT, 0,
 		      "the snapshot has a later format: install a later release");
 	tell_room(h);
+	if (has_fault(h, IS_STALLED))
+		explain_stall(h);
 }
