@@ -204,6 +204,8 @@ static void upgrade_waits_for_the_other_voters(void)
 	check(says(IS_OLD_SERVICE, "module reload"));
 	silence(3);
 	check(!says(IS_OLD_SERVICE, "module reload"));
+	begin(2);
+	check(says(IS_OLD_SERVICE, "when it may pause") && !says(IS_OLD_SERVICE, "module reload"));
 }
 
 static void only_a_fault_of_room_takes_a_voter_from_the_margin(void)

@@ -61,6 +61,8 @@ static const struct {
 	},
 	{ IS_NEEDS_SNAPSHOT, NO_ROOM, "fix the fault no-room first, and wait for the snapshot" },
 	{ IS_OLD_SERVICE, VOTER_FAULTY, "fix the other voters first, and then finish the upgrade" },
+	{ IS_OLD_SERVICE, NOT_SPARED,
+	  "the group has no quorum without this host, so finish the upgrade when it may pause" },
 };
 
 static bool has_faulty_voter(const struct health *h)
