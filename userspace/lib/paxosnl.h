@@ -1119,7 +1119,8 @@ unsigned int paxosnl_lock_left(const struct paxosnl_lock *lock);
  * Does not wait. paxosnl_log_flush() waits until the release is decided, for at most the timeout of
  * the handle. The handle repeats a failed release, also after that time, until it is closed.
  *
- * If values of the handle are in flight, the release is submitted when they have their results.
+ * If the handle has already sent values that have no result yet, it submits the release when they
+ * have one. So keep running the handle, or flush it.
  */
 void paxosnl_lock_close(struct paxosnl_lock *lock);
 

@@ -1816,6 +1816,23 @@ static void release_does_not_overtake_values_in_flight(void)
 	check(receipts[0].instance == decided - 1);
 }
 
+static void new_claim_does_not_overtake_the_release(void)
+{
+	struct paxosnl_lock *held, *again;
+
+	begin();
+	held = join(0, "x");
+	nodes[0].cut = true;
+	submit(at(0), "a");
+	pass(1, 1, 0);
+	paxosnl_lock_close(held);
+	check(!paxosnl_lock_try(at(0), "x", TTL, &again));
+	pass(10, 1, 0);
+	check(locks_wake(at(0)) > nl_now());
+	nodes[0].cut = false;
+	check(!paxosnl_lock_wait(again, -1));
+}
+
 static void refused_release_and_withdrawal_are_repeated(void)
 {
 	struct paxosnl_lock *held, *waiting;
@@ -2447,6 +2464,7 @@ static void run_all(void)
 	run(holders_never_overlap);
 	run(release_is_reported_once);
 	run(release_does_not_overtake_values_in_flight);
+	run(new_claim_does_not_overtake_the_release);
 	run(refused_release_and_withdrawal_are_repeated);
 	run(release_is_repeated_after_its_report);
 	run(release_after_the_time_to_live_succeeds);

@@ -72,6 +72,7 @@ STAILQ_HEAD(command_list, command);
  * @blind: why @view could not be brought up to date
  * @locks: the program's locks that each step looks at
  * @resting: its other locks, which are held and wait for their renewals; sorted by that time
+ * @unreleased: its closed locks whose release waits for values, and is not submitted yet
  * @upsets: &view.upsets when the resting locks were last looked at
  * @releases: number of closed locks whose release has no result yet
  * @look_at: time of the next read of the log, even if no event arrives
@@ -119,6 +120,7 @@ struct paxosnl_log {
 	struct failure blind;
 	struct lock_list locks;
 	struct lock_list resting;
+	LIST_HEAD(, paxosnl_lock) unreleased;
 	unsigned int upsets;
 	unsigned int releases;
 	uint64_t look_at;

@@ -47,6 +47,8 @@
  * @expires: time at which the claim is expected to expire, 0 = no request can have reached the log
  * @leaves: the release is not decided yet, so it is repeated, also after its report
  * @after: the release waits for the results of so many of the handle's values, see &writer.added
+ * @deferred: the release has had to wait, and is not submitted yet
+ * @deferred_link: entry in &paxosnl_log.unreleased, if @deferred is set
  * @closed: the program has closed the lock
  * @report_at: time at which the program gets the result of the release, from nl_now();
  *	UINT64_MAX = it awaits none
@@ -73,6 +75,8 @@ struct paxosnl_lock {
 	uint64_t expires;
 	bool leaves;
 	uint64_t after;
+	bool deferred;
+	LIST_ENTRY(paxosnl_lock) deferred_link;
 	bool closed;
 	uint64_t report_at;
 	paxosnl_done_cb done;
@@ -195,10 +199,28 @@ static bool lock_owes_release(const struct paxosnl_lock *lock)
 static void lock_release(struct paxosnl_lock *lock)
 {
 	lock->leaves = true;
-	if (lock_awaits_values(lock))
+	if (lock->deferred)
+		LIST_REMOVE(lock, deferred_link);
+	lock->deferred = lock_awaits_values(lock);
+	if (lock->deferred) {
+		LIST_INSERT_HEAD(&lock->log->unreleased, lock, deferred_link);
 		lock->next_at = 0;
-	else
+	} else {
 		lock_request(lock, CLAIM_RELEASE);
+	}
+}
+
+/* A new claim must not overtake the handle's own release of that lock, or it would be denied. */
+static bool lock_awaits_release(const struct paxosnl_lock *lock)
+{
+	const struct paxosnl_lock *closed;
+
+	if (lock->own.stamp)
+		return false;
+	LIST_FOREACH(closed, &lock->log->unreleased, deferred_link)
+		if (!strcmp(closed->own.shown.name, lock->own.shown.name))
+			return true;
+	return false;
 }
 
 /* Leave room in the writer, or many releases would keep the renewals of held locks out. */
@@ -294,7 +316,8 @@ static struct claim *lock_step(struct paxosnl_lock *lock)
 	 * If the claim expired while it was waiting for the lock, join the queue again. But if the
 	 * claim has ever held the lock, only renew the claim, and never join the queue again.
 	 */
-	if (lock_is_live(lock) && !lock->pending && nl_uptime() >= lock->next_at)
+	if (lock_is_live(lock) && !lock->pending && nl_uptime() >= lock->next_at &&
+	    !lock_awaits_release(lock))
 		lock_request(lock, lock->token || c ? CLAIM_RENEW : lock->verb);
 	return c;
 }
@@ -399,7 +422,7 @@ uint64_t locks_wake(const struct paxosnl_log *log)
 	uint64_t at = lock ? lock_due(lock) : UINT64_MAX, report_at = UINT64_MAX, now;
 
 	TAILQ_FOREACH(lock, &log->locks, link) {
-		if (lock_is_live(lock))
+		if (lock_is_live(lock) && !lock_awaits_release(lock))
 			at = MIN(at, lock_due(lock));
 		else if (lock_owes_release(lock))
 			at = MIN(at, lock->next_at);
@@ -456,7 +479,8 @@ static enum paxosnl_status lock_open(struct paxosnl_log *log, const char *name, 
 	lock->deadline = verb == CLAIM_TRY ? nl_uptime() + log->requests.timeout : UINT64_MAX;
 	TAILQ_INSERT_HEAD(&log->locks, lock, link);
 	*lockp = lock;
-	lock_request(lock, verb);
+	if (!lock_awaits_release(lock))
+		lock_request(lock, verb);
 	locks_send(log);
 	return PAXOSNL_OK;
 }
@@ -612,6 +636,7 @@ void locks_free(struct paxosnl_log *log)
 {
 	struct paxosnl_lock *lock;
 
+	LIST_INIT(&log->unreleased);
 	while ((lock = TAILQ_FIRST(&log->locks))) {
 		TAILQ_REMOVE(&log->locks, lock, link);
 		free(lock);
