@@ -2495,7 +2495,7 @@ operations:
       doc: >-
         Announce that the leader will resign to this node within 10 seconds. The candidate then
         takes over at once, whatever its priority. ESRCH means that no candidate runs, and EBUSY
-        that the node is being rebuilt or has no room in its log.
+        that the node is being rebuilt, has no room in its log, or waits for its journal.
       attribute-set: leader
       flags: [uns-admin-perm]
       do:

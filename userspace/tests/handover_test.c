@@ -211,6 +211,23 @@ static void lost_answer_of_the_leader_is_no_failure(void)
 	check(transfer() == HANDOVER_DONE && w.resignations == 1);
 }
 
+static void lost_answer_leaves_the_result_unknown(void)
+{
+	begin();
+	w.mute_leader = 1;
+	w.leader = SAID_CLOSED;
+	check(transfer() == HANDOVER_LEADER_SILENT);
+}
+
+static void leader_is_not_asked_long_after_the_deadline(void)
+{
+	begin();
+	check(handover_step(&h, &w.view, now) == HANDOVER_ASK_TARGET);
+	now = h.deadline + 1000;
+	handover_target_said(&h, SAID_YES, now);
+	check(handover_step(&h, &w.view, now) == HANDOVER_TARGET_SILENT);
+}
+
 static void other_winner_is_asked_in_turn_up_to_a_limit(void)
 {
 	begin();
@@ -304,6 +321,8 @@ int main(void)
 	run(leader_that_cannot_be_asked_is_reported_at_once);
 	run(passing_obstacles_are_waited_for);
 	run(lost_answer_of_the_leader_is_no_failure);
+	run(lost_answer_leaves_the_result_unknown);
+	run(leader_is_not_asked_long_after_the_deadline);
 	run(other_winner_is_asked_in_turn_up_to_a_limit);
 	run(target_that_is_outbid_at_once_has_not_won);
 	run(unchecked_target_gets_a_second_attempt_after_the_rest);

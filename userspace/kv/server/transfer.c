@@ -62,6 +62,6 @@ void transfer_abandon(void)
 {
 	if (!waiting)
 		return;
-	call_fail(waiting, ERR_TIMEOUT);
+	call_end(waiting, CODE_DEADLINE, "paxos-kv: the result of the transfer is not known");
 	finish();
 }

@@ -13,6 +13,7 @@
 #define ATTEMPTS_UNCHECKED	2
 
 #define RETRY		250
+#define ANSWER_LATE	250	/* so long after the deadline, the caller may have given up */
 #define SETTLE		200	/* a candidate that has begun at the same time may still outbid */
 #define ELECTION_MAX	3000	/* is waited for, even after the deadline */
 
@@ -58,9 +59,16 @@ static enum handover_step try_next(struct handover *h, uint64_t now)
 	return h->ballot && now >= h->retry_at ? HANDOVER_ASK_TARGET : HANDOVER_WAIT;
 }
 
+/* A leader whose answer was lost may have resigned, whatever has gone wrong since. */
+static bool may_have_resigned(const struct handover *h)
+{
+	return h->asked && h->ballot == h->asked && h->obstacle != HANDOVER_BEHIND;
+}
+
 enum handover_step handover_step(struct handover *h, const struct handover_view *v, uint64_t now)
 {
 	const bool may_wait = now < MAX(h->deadline, h->asked_at + ELECTION_MAX);
+	enum handover_step step;
 
 	if (v->ballot != h->ballot) {
 		h->ballot = v->ballot;
@@ -73,7 +81,8 @@ enum handover_step handover_step(struct handover *h, const struct handover_view 
 		return HANDOVER_WAIT;
 	if (rule_node(h->ballot) == h->target)
 		return HANDOVER_DONE;
-	return find_obstacle(v) ? : try_next(h, now);
+	step = find_obstacle(v) ? : try_next(h, now);
+	return step > HANDOVER_DONE && may_have_resigned(h) ? HANDOVER_LEADER_SILENT : step;
 }
 
 static void give_up(struct handover *h, enum handover_step result)
@@ -91,7 +100,9 @@ static void retry(struct handover *h, enum handover_step obstacle, uint64_t at)
 void handover_target_said(struct handover *h, enum handover_said said, uint64_t now)
 {
 	h->unchecked = said == SAID_OLD || (said == SAID_CLOSED && !h->served);
-	if (said == SAID_YES || h->unchecked)
+	if (now >= h->deadline + ANSWER_LATE)
+		retry(h, HANDOVER_TARGET_SILENT, now);
+	else if (said == SAID_YES || h->unchecked)
 		h->expects = true;
 	else if (said == SAID_NO_CANDIDATE)
 		give_up(h, HANDOVER_NO_CANDIDATE);

@@ -14,7 +14,7 @@ enum handover_said {
 	SAID_OLD,		/* its release does not know the question */
 	SAID_YES,
 	SAID_NO_CANDIDATE,
-	SAID_UNFIT,		/* it is being rebuilt, or has no room */
+	SAID_UNFIT,		/* it is being rebuilt, has no room, or its journal stalls */
 	SAID_NOT_LEADER,
 	SAID_BEHIND,		/* the successor has not caught up */
 	SAID_FAILED,		/* its kernel has refused for another reason */

@@ -27,7 +27,9 @@ static const struct {
 		"does not vote at present: see \"paxosctl group health\" on its host"
 	},
 	[HANDOVER_NO_CANDIDATE] = { ESRCH, false, "runs no candidate: start paxosd on its host" },
-	[HANDOVER_UNFIT] = { EBUSY, false, "is being rebuilt, or has no room in its log" },
+	[HANDOVER_UNFIT] = { EBUSY, false,
+		"is being rebuilt, has no room in its log, or waits for its journal"
+	},
 	[HANDOVER_BEHIND] = { EBUSY, false,
 		"has not caught up, does not answer the leader, or runs a release before 0.3"
 	},
@@ -157,15 +159,17 @@ static void find_superior(struct lead_move *m)
 {
 	struct store *st = m->st;
 	uint64_t voters = st->group.state == PAXOS_STATE_VOTING ? 1ull << (st->group.node - 1) : 0;
-	uint32_t i, highest = m->priority, priority;
+	uint32_t i, highest = m->priority;
+	struct lead_answer a;
 
 	paxosnl_member_dump(st->nl, st->name, list_voters_cb, &voters);
 	for_each_index(i, voters) {
 		if (highest == PAXOSNL_PRIORITY_MAX)
 			return;
-		priority = lead_ask(st, i + 1, LEAD_SHOW, 0).priority;
-		if (priority > highest) {
-			highest = priority;
+		a = lead_ask(st, i + 1, LEAD_SHOW, 0);
+		m->foreseen &= a.said == SAID_YES;
+		if (a.priority > highest) {
+			highest = a.priority;
 			m->superior = i + 1;
 		}
 	}
@@ -200,13 +204,13 @@ void lead_move_print(struct print *p, const struct lead_move *m)
 		print_number(p, "previous", "has taken over from node", m->previous);
 	if (!m->foreseen)
 		print_break(p);
-	print_bool(p, "unchecked", "its host does not tell whether placement or priorities will undo this",
+	print_bool(p, "unchecked", "a host does not tell whether placement or priorities will undo this",
 		   !m->foreseen);
 	if (m->rival) {
 		print_break(p);
 		print_number(p, "better-placed", "placement will move leadership to node",
 			     m->rival);
-		print_text(p, "in a few seconds, unless the new leader runs with \"no-placement\"");
+		print_text(p, "unless the new leader runs with \"no-placement\"");
 	}
 	if (m->superior) {
 		print_break(p);

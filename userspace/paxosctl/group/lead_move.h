@@ -11,7 +11,7 @@
  * @machine: the decisions
  * @previous: the first leader that was seen
  * @error: the negative errno of the last question, 0 = it was answered
- * @foreseen: the new leader has told the following
+ * @foreseen: the new leader and the other voters have told the following
  * @rival: the voter to which placement will move leadership, 0 = none
  * @priority: that of the new leader
  * @superior: a voter with the highest priority if that is above @priority, otherwise 0
