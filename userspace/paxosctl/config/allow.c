@@ -169,13 +169,6 @@ bool allowed_transfer(const char *name)
 	return !access(stored_path(name, STORED_TRANSFER, path), F_OK);
 }
 
-static int allow_transfer(const char *name, const struct change *c)
-{
-	if (c->transfer == TRANSFER_ON)
-		return stored_write_file(name, STORED_TRANSFER, "", 0);
-	return c->transfer ? stored_unlink(name, STORED_TRANSFER) : EXIT_DONE;
-}
-
 static int allowed_write(const char *name, const struct allowed *a)
 {
 	const struct permission *w = &a->socket[SOCKET_WRITE], *r = &a->socket[SOCKET_READ];
@@ -238,6 +231,17 @@ static int allow_locked(const char *name, struct change *c, const char *path)
 	return EXIT_DONE;
 }
 
+/* Revoke first and grant last, so that a command that fails allows no transfer. */
+static int allow_change(const char *name, struct change *c, const char *path)
+{
+	int rc = c->transfer == TRANSFER_OFF ? stored_unlink(name, STORED_TRANSFER) : EXIT_DONE;
+
+	rc = rc ? : allow_locked(name, c, path);
+	if (!rc && c->transfer == TRANSFER_ON)
+		rc = stored_write_file(name, STORED_TRANSFER, "", 0);
+	return rc;
+}
+
 /* The connections end by themselves when the socket changes, so they hand out no new channel. */
 static void allow_end_channels(struct ctl *ctl, const char *name, const struct change *c,
 			       const char *path)
@@ -265,8 +269,7 @@ int service_allow(struct ctl *ctl, int argc, char **argv)
 	if (sandbox_root() && changes_sockets(&c))
 		return fail("in a sandbox, only \"transfer\" and \"no-transfer\" can be set");
 	lock = stored_lock(name);
-	rc = lock < 0 ? EXIT_USAGE :
-	     allow_transfer(name, &c) ? : allow_locked(name, &c, address.sun_path);
+	rc = lock < 0 ? EXIT_USAGE : allow_change(name, &c, address.sun_path);
 	if (!rc && c.has_permission)
 		allow_end_channels(ctl, name, &c, address.sun_path);
 	stored_unlock(lock);
