@@ -115,6 +115,18 @@ static void first_invitation_for_an_id_wins(void)
 	check(has_won(&in, 40));
 }
 
+static void trim_before_the_first_invitation_leaves_a_doubt(void)
+{
+	const struct paxosnl_entry after_gap = { .trimmed = 9 };
+	struct invitation early = { .node = 4, .voters = 7 }, late = early;
+
+	invitation_add_entry(&early, &after_gap);
+	add_change(&early, 0, 7, 4, 40);
+	add_change(&late, 0, 7, 4, 40);
+	invitation_add_entry(&late, &after_gap);
+	check(early.has_gap && !late.has_gap);
+}
+
 /* The first change is a removal, a demotion, or the return of a vote. */
 static void invitation_behind_another_change_is_void(void)
 {
@@ -137,6 +149,7 @@ int main(void)
 	run(journal_in_memory_names_the_option);
 	run(only_a_missing_device_counts_as_detached);
 	run(first_invitation_for_an_id_wins);
+	run(trim_before_the_first_invitation_leaves_a_doubt);
 	run(invitation_behind_another_change_is_void);
 	return finish();
 }

@@ -34,6 +34,7 @@ void invitation_add_entry(struct invitation *in, const struct paxosnl_entry *ent
 	struct paxos_wire_seat last;
 	uint64_t voters;
 
+	in->has_gap |= entry->trimmed && !in->first.family;
 	if (in->first.family || entry->kind != PAXOS_KIND_MEMBERSHIP ||
 	    entry->length < sizeof(change) + sizeof(last))
 		return;
@@ -102,10 +103,17 @@ static int read_outcome(struct ctl *ctl, const char *name, const struct invitati
 		error = paxosnl_entry_dump(ctl->nl, name, start->prefix + 1, group.prefix,
 					   add_entry_cb, in);
 	error = error ? : paxosnl_member_get(ctl->nl, name, in->node, present);
+	in->has_gap |= !error && !in->first.family && group.trim > start->prefix;
 	/* The entries may be trimmed already, and a voter keeps its address in any case. */
 	if (!error && (!in->first.family || present->role == PAXOS_ROLE_VOTER))
 		in->first = present->address;
 	return error;
+}
+
+static void note_doubt(struct ctl *ctl, uint32_t node)
+{
+	note(ctl, "if another host was invited as node %u at the same time, repeat its \"cluster add\"",
+	     node);
 }
 
 int invitation_record(struct ctl *ctl, const struct invitation_start *start,
@@ -121,17 +129,17 @@ int invitation_record(struct ctl *ctl, const struct invitation_start *start,
 	note(ctl, "waiting for the voters to record node %u", member->node);
 	for (;;) {
 		rc = voters_introduce(ctl, name, member->node, time_left(end));
-		if (rc)
-			return rc;
-		if (read_outcome(ctl, name, start, &in, &present))
-			return fail_unwatched(ctl->nl, name);
-		if (address_equal(&present.address, &in.first))
+		if (!rc && read_outcome(ctl, name, start, &in, &present))
+			rc = fail_unwatched(ctl->nl, name);
+		if (rc || address_equal(&present.address, &in.first))
 			break;
 		winner.address = in.first;
 		if (paxosnl_member_set(ctl->nl, &winner))
 			return fail_kernel(ctl->nl, "cannot set member %u of \"%s\"", member->node,
 					   name);
 	}
+	if (rc || in.has_gap)
+		note_doubt(ctl, member->node);
 	*won = address_equal(&member->address, &in.first);
-	return EXIT_DONE;
+	return rc;
 }

@@ -17,6 +17,7 @@ struct invitation {
 	uint64_t voters;	/* those of the latest membership */
 	uint64_t least_base;	/* a change with a lower base has no effect */
 	struct paxosnl_address first;	/* of the first host invited as @node, family 0 = none */
+	bool has_gap;		/* entries before that one were trimmed */
 };
 
 /* Take the next entry of the log. This does no I/O. */
