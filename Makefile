@@ -18,6 +18,7 @@ ALSO :=
 MAIN :=
 FIGURES :=
 JOIN :=
+LIST :=
 export COMMAND :=
 
 ifneq ($(and $(word 2,[$(CURDIR)]),$(filter-out help clean,$(or $(MAKECMDGOALS),all))),)
@@ -227,10 +228,14 @@ fuzz:
 #:                T='NAME$' one, RUNS=check those of make check, RUNS=rest the others; SEED=1
 #:                determines each run on one CPU; CPUS=2 runs them on two CPUs; CASE=REGEX selects
 #:                cases, and KERNELS=6.12 kernels; KERNELS=lockdep runs them under KASAN,
-#:                and OWN_KERNEL=DIR on your kernel
+#:                and OWN_KERNEL=DIR on your kernel; LIST=1 only prints what each test shows
 .PHONY: selftest
 selftest:
+ifeq ($(LIST),)
 	@$(call ktap,tests/selftests/run $(value T))
+else
+	@tests/selftests/run --index $(value T)
+endif
 
 #: make machines  run a group on three virtual machines, and reset one of them COUNT=3 times;
 #:                SEED determines which machine is reset
