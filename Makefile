@@ -196,8 +196,8 @@ stories:
 latency:
 	@$(call ktap,FROM=$(FROM) SEEDS=$(SEEDS) T='$(T)' SET="$(SET)" scripts/latency)
 
-#: make repairs   run helpers, health and status in virtual time, for SEEDS=10000 seeds from FROM=1 on;
-#:                SEED=N runs one seed and prints its events
+#: make repairs   simulate trims, rebuilds and an operator who follows "group health", for
+#:                SEEDS=10000 seeds from FROM=1 on; SEED=N runs one seed and prints its events
 .PHONY: repairs
 repairs:
 	@$(MAKE) -s -C tests/repairs
@@ -315,7 +315,7 @@ readme:
 packages:
 	@$(call ktap,tests/packages/run $(T))
 
-#: make hosts     boot three hosts with the packages, and run the manual's commands from the set-up
+#: make hosts     boot four hosts with the packages, and run the manual's commands from the set-up
 #:                to a restore
 .PHONY: hosts
 hosts:
@@ -338,7 +338,8 @@ lintian:
 mutants:
 	@$(call ktap,tests/mutants/run $(T))
 
-#: make planted   let that model find a bug in each condition of trims, margin and health;
+#: make planted   put a bug into each condition of the code for trims, fault tolerance and health,
+#:                and check that the simulation of "make repairs" finds it;
 #:                T=PREFIX selects bugs by their functions, also those that are listed as harmless
 .PHONY: planted
 planted:
