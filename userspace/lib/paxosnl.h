@@ -181,7 +181,8 @@ void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout);
  * After the following errors, the handle gives up its locks and elections. Close it, and discard
  * the application's state:
  *
- * - ECANCELED: a callback of the application has failed.
+ * - ECANCELED: a callback of the application has failed. But if that was a save, the handle goes
+ *   on, and paxosnl_log_stalled() returns NULL.
  * - EBADMSG: the snapshot is damaged.
  * - EMEDIUMTYPE: the group or its snapshot belongs to an application with another name or topic.
  * - ENODEV: the handle was made from a channel, whose group was stopped or deleted.
