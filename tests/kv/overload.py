@@ -5,6 +5,7 @@ import concurrent.futures
 import contextlib
 import random
 import re
+import resource
 import signal
 import socket
 import time
@@ -12,6 +13,7 @@ import time
 import grpc
 
 import ktap
+from crowd import Crowd
 from gateway import PATIENCE, Gateway, encode
 from raw import PREFACE, connect, frame, frames, post, post_head
 from rpc import Rpc, methods
@@ -90,6 +92,32 @@ def short_put_waits_for_half_a_mib_of_another_connection():
     for count, size in (10, 256_000), (200, 15_000):
         before = count_puts_before_a_short_one(count, size)
         assert before <= MIB // 2 // size + 2, (size, before)
+
+
+def each_of_many_connections_has_a_turn_of_its_own():
+    files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    if files < 1300:
+        raise ktap.Skip("the limit for descriptors is below 1300")
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
+    with Group(log_size="64M") as group, Crowd(group[1].url, 1100) as crowd:
+        server = group[1]
+        group.depose(1)
+        ask(server, "Range", key=b"bulk")
+        for connection in crowd:
+            connection.call("Status", {})
+        crowd.read_until(lambda call: call.ended)
+        group.cut(1)
+        for _ in range(200):
+            crowd[0].call("Put", {"key": b"bulk", "value": bytes(15_000)})
+        has_taken(server, "Put", 200)
+        for connection in crowd[1:]:
+            connection.call("Put", {"key": b"short"})
+        has_taken(server, "Put", 200 + 1099)
+        group.heal(1)
+        crowd.read_until(lambda call: call.ended)
+        last = server.call("Range", key=b"short")["kvs"][0]
+        before = server.call("Range", key=b"bulk", revision=last["mod_revision"])["kvs"][0]
+        assert last["version"] == 1099 and before["version"] < 50, before["version"]
 
 
 def short_put_passes_the_pieces_of_a_long_one():
@@ -281,7 +309,7 @@ def watchers_over_http1_get_a_revision_that_exceeds_the_buffers():
 ktap.run([burst_of_long_puts_may_take_longer_than_the_timeout,
           renewal_and_short_put_pass_the_long_puts_before_them, flood_of_renewals_is_answered,
           short_put_waits_for_half_a_mib_of_another_connection,
-          short_put_passes_the_pieces_of_a_long_one,
+          each_of_many_connections_has_a_turn_of_its_own, short_put_passes_the_pieces_of_a_long_one,
           long_put_that_ends_between_its_pieces_holds_up_no_other,
           short_put_passes_long_ones_that_are_compressed,
           probes_pass_a_full_lane_of_reads, long_request_waits_for_its_lane_and_holds_up_no_other,

@@ -292,7 +292,7 @@ static void parse_server(struct options *o, const char *const *given)
 	o->connections = SEATS_DEFAULT;
 	if (given[O_CONNECTIONS])
 		o->connections = (unsigned int)number_of("--max-connections", given[O_CONNECTIONS],
-							 1, 65536, false);
+							 1, SEATS_MAX, false);
 	o->server.progress_interval = interval_of(given[O_PROGRESS] ? : "600");
 }
 

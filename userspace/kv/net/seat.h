@@ -5,6 +5,7 @@
 #include "util/base.h"
 
 #define SEATS_DEFAULT	8192
+#define SEATS_MAX	65536
 #define STANDING_MAX	32	/* connections beyond the limit */
 
 struct conn;

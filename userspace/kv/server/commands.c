@@ -59,6 +59,8 @@ enum { URGENT, SHORT, LONG, QUEUES };
 
 static struct fair_queue fresh[QUEUES];
 
+_Static_assert(ARRAY_SIZE(fresh->flows) >= SEATS_MAX + 1024, "each descriptor needs its own flow");
+
 /* One slot is left for the values of scrub.c. */
 static struct queue queues[QUEUES] = {
 	QUEUE(URGENT, PAXOSNL_IN_FLIGHT / 4 - 1),

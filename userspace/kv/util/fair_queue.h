@@ -8,7 +8,7 @@
 
 #include "base.h"
 
-#define FAIR_FLOWS	1024
+#define FAIR_FLOWS	(65 * 1024)	/* in a static queue, only those in use take memory */
 
 struct fair_item {
 	TAILQ_ENTRY(fair_item) link;
