@@ -24,6 +24,7 @@ static struct margin_facts *begin(uint32_t voters)
 	uint32_t i;
 
 	h = (struct health){ .name = "g", .stored = true, .st.group = group };
+	h.facts.remedy.new_journal = true;
 	h.watch = (struct watch){ .led = true, .census.group = group };
 	*f = (struct margin_facts){
 		.present = { all, voters / 2 + 1, voters / 2 + 1 },
@@ -71,17 +72,17 @@ static bool says_any(enum finding_kind kind, const char * const *words)
 	return *words;
 }
 
-/* Does any kind, of a stored group or of another one, advise a change of the voters? */
-static bool some_remedy_changes_voters(void)
+/* This looks at each kind, of a stored group and of another one. */
+static bool some_remedy_says(const char * const *words)
 {
 	enum finding_kind kind;
 	bool found = false;
 
 	for (kind = 0; kind < KINDS; kind++) {
 		h.stored = false;
-		found |= says_any(kind, changes);
+		found |= says_any(kind, words);
 		h.stored = true;
-		found |= says_any(kind, changes);
+		found |= says_any(kind, words);
 	}
 	return found;
 }
@@ -97,22 +98,22 @@ static void group_that_works_may_remove_a_silent_voter(void)
 static void no_change_is_advised_that_cannot_take_effect(void)
 {
 	lose_quorum();
-	check(!some_remedy_changes_voters());
+	check(!some_remedy_says(changes));
 	begin(3);
 	lose_leader();
-	check(!some_remedy_changes_voters());
+	check(!some_remedy_says(changes));
 	begin(3);
 	h.st.group.next_membership = 11;
-	check(!some_remedy_changes_voters());
+	check(!some_remedy_says(changes));
 	begin(3)->full = N(2);
 	silence(3);
-	check(!some_remedy_changes_voters());
+	check(!some_remedy_says(changes));
 	begin(3);
 	found_fault(&h, IS_REMOVED, 0, "removed");
-	check(!some_remedy_changes_voters());
+	check(!some_remedy_says(changes));
 	begin(3);
 	found_fault(&h, IS_DIVERGED, 0, "diverged");
-	check(!some_remedy_changes_voters());
+	check(!some_remedy_says(changes));
 }
 
 static void recovery_comes_second_and_with_its_condition(void)
@@ -152,22 +153,26 @@ static void recovery_is_not_named_where_it_is_wrong_or_refused(void)
 static void journal_is_replaced_only_beside_working_voters(void)
 {
 	static const enum finding_kind kinds[] = {
-		IS_JOURNAL_BAD, IS_JOURNAL_FAILED, IS_JOURNAL_GONE,
+		IS_JOURNAL_BAD, IS_JOURNAL_FAILED, IS_JOURNAL_GONE, IS_DISK_FAILS, IS_NOT_MOUNTED,
+		IS_STATE_OLD,
 	};
 	size_t i;
 
 	for (i = 0; i < ARRAY_SIZE(kinds); i++) {
 		begin(3)->no_journal = N(1);
 		check(says_any(kinds[i], renewals));
-		begin(2);
-		check(!says_any(kinds[i], renewals));
-		begin(5);
-		silence(3);
-		check(!says_any(kinds[i], renewals));
 		/* The command asks the members in the place of a node that does not run. */
 		begin(3)->up = 0;
 		check(says_any(kinds[i], renewals));
 	}
+	begin(2);
+	check(!some_remedy_says(renewals));
+	begin(5);
+	silence(3);
+	check(!some_remedy_says(renewals));
+	begin(3);
+	h.facts.remedy.new_journal = false;
+	check(!says_any(IS_STATE_OLD, renewals));
 }
 
 static void failed_node_stops_only_if_a_member_has_the_log(void)
@@ -206,6 +211,7 @@ static void upgrade_waits_for_the_other_voters(void)
 	check(!says(IS_OLD_SERVICE, "module reload"));
 	begin(2);
 	check(says(IS_OLD_SERVICE, "when it may pause") && !says(IS_OLD_SERVICE, "module reload"));
+	check(says(IS_OLD_SERVICE, "\"Upgrade\" in the manual"));
 }
 
 static void only_a_fault_of_room_takes_a_voter_from_the_margin(void)

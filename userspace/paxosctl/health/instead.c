@@ -12,6 +12,7 @@ enum hindrance {
 	STILL_RUNS	= 1 << 6,	/* the application runs on some host */
 	NOT_AUTO	= 1 << 7,	/* the trim policy is not "auto" */
 	NO_ROOM		= 1 << 8,	/* the node's directory cannot take a snapshot */
+	NO_SUCCESSOR	= 1 << 9,	/* a new journal would not bring the state back */
 };
 
 #define NO_RENEWAL	(NOT_SPARED | VOTER_FAULTY)
@@ -22,6 +23,8 @@ enum hindrance {
 	"; only if the journals of the silent voters are destroyed, and never for a partition, use \"paxosctl group recover %g\" as in \"Recover from a lost majority\" in the manual"
 #define STAYS		"; a voter can be removed only from a group that works without it"
 #define RENEW_LATER	"a journal can be replaced only while the other voters all work, and are a quorum"
+#define KEEP_RUNNING \
+	"keep the group running, and run \"paxosctl backup save %g FILE stale\": " RENEW_LATER
 
 /* The first row that has the kind and one of the hindrances applies. finding.c explains the %. */
 static const struct {
@@ -48,8 +51,15 @@ static const struct {
 	  "mend the cause, then stop and start the group; if the journal is lost, fix the other voters first: "
 	  RENEW_LATER },
 	{ IS_JOURNAL_GONE, NO_RENEWAL,
-	  "put the file back, or give a device's new name to \"paxosctl cluster join %g journal PATH\"; if it is lost, keep the group running, and run \"paxosctl backup save %g FILE stale\": "
-	  RENEW_LATER },
+	  "put the file back, or give a device's new name to \"paxosctl cluster join %g journal PATH\"; if it is lost, "
+	  KEEP_RUNNING },
+	{ IS_DISK_FAILS, NO_RENEWAL,
+	  "see \"dmesg\", and stop no other host; the fault ends when the disk works; if the disk is lost, "
+	  KEEP_RUNNING },
+	{ IS_NOT_MOUNTED, NO_RENEWAL,
+	  "attach the disk, and mount it; if it is gone for good, " KEEP_RUNNING },
+	{ IS_STATE_OLD, NO_RENEWAL | NO_SUCCESSOR,
+	  "run the application on node %n until this node works" },
 	{ IS_STALLED, STILL_RUNS,
 	  "the application still runs, so fix the other faults of this host and of the hosts that run it; if there are none, see its output, or start it here too",
 	},
@@ -62,7 +72,8 @@ static const struct {
 	{ IS_NEEDS_SNAPSHOT, NO_ROOM, "fix the fault no-room first, and wait for the snapshot" },
 	{ IS_OLD_SERVICE, VOTER_FAULTY, "fix the other voters first, and then finish the upgrade" },
 	{ IS_OLD_SERVICE, NOT_SPARED,
-	  "the group has no quorum without this host, so finish the upgrade when it may pause" },
+	  "the group has no quorum without this host, so finish the upgrade when it may pause, as in \"Upgrade\" in the manual",
+	},
 };
 
 static bool has_faulty_voter(const struct health *h)
@@ -83,11 +94,11 @@ static unsigned int find_hindrances(const struct health *h)
 	const struct paxosnl_group *g = &h->st.group;
 	struct margin_facts facts = h->watch.census.facts;
 	const uint64_t self = nodes_only(g->node);
-	unsigned int found = 0;
+	unsigned int found = h->facts.remedy.new_journal ? 0 : NO_SUCCESSOR;
 
 	/* A node that does not run knows nothing of its members, so the commands must ask them. */
 	if (!facts.up)
-		return 0;
+		return found;
 	facts.glance = h->watch.glance;
 	found |= recovery_is_last_resort(h) ? LAST_RESORT : 0;
 	found |= h->watch.led ? 0 : NO_LEADER;

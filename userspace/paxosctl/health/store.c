@@ -137,14 +137,9 @@ static void tell_loss(struct health *h)
 	};
 	const uint32_t node = (uint32_t)h->verdict.symptom[SYMPTOM_STATE_MISSING].number;
 	const struct remedy *remedy = &h->facts.remedy;
-	static char text[ERROR_MAX];
 
-	if (found_symptom(h, SYMPTOM_STATE_MISSING, losses[remedy->loss].kind, node, "%s",
-			  losses[remedy->loss].text) && remedy->new_journal) {
-		finding_remedy(h, &h->finding[h->count - 1], text);
-		strcat(text, ", or follow \"Replace a disk\" in the manual here");
-		h->finding[h->count - 1].remedy = text;
-	}
+	found_symptom(h, SYMPTOM_STATE_MISSING, losses[remedy->loss].kind, node, "%s",
+		      losses[remedy->loss].text);
 	found_symptom(h, SYMPTOM_NO_SESSIONS, IS_NO_SESSIONS, 0,
 		      "no snapshot has the state of the trimmed entries: save one on any node");
 	found_symptom(h, SYMPTOM_BEGAN_LATE, IS_BEGAN_LATE, 0,
