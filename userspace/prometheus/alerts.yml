@@ -177,11 +177,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is at its connection limit: raise --max-connections."
 
-      # Kubernetes expects a revision to last for five minutes.
+      # Kubernetes expects a revision to last for five minutes. The setting history does not
+      # count: a busy store that is healthy exceeds its default in less time.
       - alert: PaxosKvHistoryShort
         expr: >-
           etcd_debugging_mvcc_compact_revision > etcd_debugging_mvcc_current_revision offset 5m
-          and ignoring (cause) increase(paxos_kv_auto_compactions_total[5m]) > 0
+          and ignoring (cause) increase(paxos_kv_auto_compactions_total{cause="quota"}[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} keeps under five minutes of history: see its log."
+          summary: "{{ $labels.instance }} keeps under five minutes of history: raise the quota."

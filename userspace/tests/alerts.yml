@@ -264,7 +264,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="PaxosKvRefusesClients"}', value: 1}
 
-  - name: a short history is an alert only if no client has asked for the compaction
+  - name: a short history is an alert only if the quota has caused the compaction
     interval: 1m
     input_series:
       - {series: 'etcd_debugging_mvcc_current_revision{instance="short"}', values: 1000+100x10}
@@ -276,6 +276,9 @@ tests:
       - {series: 'etcd_debugging_mvcc_current_revision{instance="asked"}', values: 1000+100x10}
       - {series: 'etcd_debugging_mvcc_compact_revision{instance="asked"}', values: 950+100x10}
       - {series: 'paxos_kv_auto_compactions_total{instance="asked",cause="quota"}', values: 7+0x10}
+      - {series: 'etcd_debugging_mvcc_current_revision{instance="busy"}', values: 1000+100x10}
+      - {series: 'etcd_debugging_mvcc_compact_revision{instance="busy"}', values: 950+100x10}
+      - {series: 'paxos_kv_auto_compactions_total{instance="busy",cause="history"}', values: 0+9x10}
     promql_expr_test:
       - expr: *firing
         eval_time: 8m
