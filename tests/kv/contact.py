@@ -14,6 +14,7 @@ import time
 import grpc
 
 import ktap
+from crowd import Crowd
 from gateway import PATIENCE, Gateway
 from ktap import wait_for
 from rpc import Rpc
@@ -257,6 +258,24 @@ def expired_certificate_hides_no_lack_of_room() -> None:
             1, "-j", "group", "health", "demo", "skip-alarms", check=False).stdout)
 
 
+def refused_clients_hide_no_other_warning() -> None:
+    def report():
+        return group.ctl(1, "-j", "group", "health", "demo", check=False).stdout
+
+    issue("live", valid=(-100 * DAY, DAY))
+    with Group(1, start=False) as group, contextlib.ExitStack() as stack:
+        group[1].data.mkdir()
+        output(["mount", "-t", "tmpfs", "-o", "size=16M", "none", group[1].data])
+        stack.callback(output, ["umount", "--lazy", group[1].data])
+        group[1].start("--listen", "https://127.0.0.1:0", "--cert", "live.pem", "--key", "key",
+                       "--max-connections", "8")
+        wait_for(lambda: b"short of disk space" in report())
+        with Crowd(group[1].url, 10):
+            wait_for(lambda: b"limit of 8 connections" in report())
+            said = report()
+            assert b"short of disk space" in said and b"certificate that expires" in said, said
+
+
 def error_names_the_bad_file():
     output("openssl genpkey -algorithm ed25519 -out wrong".split())
     for cert, key, authority, text in (
@@ -283,4 +302,5 @@ with tempfile.TemporaryDirectory() as home:
               early_certificate_is_taken_once_it_is_valid, renewal_is_taken_once_it_is_good,
               only_a_signal_reads_the_authority, key_from_a_pipe_is_read_once,
               expiry_is_a_warning_and_then_an_alarm, lifetime_has_a_start_and_ends_with_the_issuer,
-              expired_certificate_hides_no_lack_of_room, error_names_the_bad_file])
+              expired_certificate_hides_no_lack_of_room, refused_clients_hide_no_other_warning,
+              error_names_the_bad_file])

@@ -116,6 +116,11 @@ static enum state state_of_scrub(void)
 	return scrub_is_overdue() ? UNCOMPARED : WORKS;
 }
 
+static enum state state_of_seats(void)
+{
+	return seats.are_short ? CROWDED : WORKS;
+}
+
 static enum state state_of(const char *trouble)
 {
 	if (trouble && load_shortage())
@@ -146,9 +151,7 @@ static enum state state_of(const char *trouble)
 		return FULL;
 	if (state_of_certificate() == OUT_OF_DATE)
 		return OUT_OF_DATE;
-	if (seats.are_short)
-		return CROWDED;
-	return state_of_room() ? : state_of_certificate() ? : state_of_scrub();
+	return state_of_room() ? : state_of_certificate() ? : state_of_scrub() ? : state_of_seats();
 }
 
 static const char *path_of_repaired(void)
@@ -200,6 +203,15 @@ static const char *detail_of(enum state state, const char *trouble)
 	}
 }
 
+static void mention(char text[PAXOSNL_REPORT_MAX + 1], enum state also, const char *trouble)
+{
+	const size_t used = strlen(text);
+
+	if (also != WORKS)
+		snprintf(text + used, PAXOSNL_REPORT_MAX + 1 - used, "; it also %s%s",
+			 reports[also].text, detail_of(also, trouble) ? : "");
+}
+
 void report_health(const char *trouble, bool only_news)
 {
 	static enum state reported;
@@ -214,13 +226,11 @@ void report_health(const char *trouble, bool only_news)
 		 detail_of(state, trouble) ? : "");
 	/* A handle has one report, and these states may last for weeks. */
 	also = state == state_of_certificate() ? state_of_room() : state_of_certificate();
-	if (also == WORKS && state == CROWDED)
-		also = state_of_room();
 	if (also == WORKS && state != REPAIRED && scrub_name_repaired())
 		also = REPAIRED;
-	if (also != WORKS)
-		snprintf(text + strlen(text), sizeof(text) - strlen(text), "; it also %s%s",
-			 reports[also].text, detail_of(also, trouble) ? : "");
+	mention(text, also, trouble);
+	if (state != CROWDED)
+		mention(text, state_of_seats(), trouble);
 	if (paxosnl_log_report(server.log, reports[state].level, text, reports[state].remedy))
 		group_complain(paxosnl_log_error(server.log));
 }
