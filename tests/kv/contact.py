@@ -14,7 +14,7 @@ import time
 import grpc
 
 import ktap
-from crowd import Crowd
+from crowd import PREFIX, Crowd, fill, heap
 from gateway import PATIENCE, Gateway
 from ktap import wait_for
 from rpc import Rpc
@@ -276,6 +276,24 @@ def refused_clients_hide_no_other_warning() -> None:
             assert b"short of disk space" in said and b"certificate that expires" in said, said
 
 
+def connection_with_tls_takes_what_the_manual_says() -> None:
+    """As in Kubernetes, each has a client certificate, a list and a watch."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations("ca.pem")
+    context.load_cert_chain("good.pem", "key")
+    with serving("good") as (server, url):
+        fill(server, 3, 10_000)
+        before = heap(server)
+        with Crowd(url, 900, context) as crowd:
+            for connection in crowd:
+                connection.call("Range", PREFIX)
+                connection.call("Watch", {"create_request": {"key": b"a"}})
+            crowd.read_until(lambda call: call.bytes and (call.ended or not call.keys))
+            taken = heap(server) - before
+        ktap.note(f"the connections take {taken >> 20} MiB")
+        assert taken < len(crowd) * (60 << 10) + (64 << 20)
+
+
 def error_names_the_bad_file():
     output("openssl genpkey -algorithm ed25519 -out wrong".split())
     for cert, key, authority, text in (
@@ -303,4 +321,4 @@ with tempfile.TemporaryDirectory() as home:
               only_a_signal_reads_the_authority, key_from_a_pipe_is_read_once,
               expiry_is_a_warning_and_then_an_alarm, lifetime_has_a_start_and_ends_with_the_issuer,
               expired_certificate_hides_no_lack_of_room, refused_clients_hide_no_other_warning,
-              error_names_the_bad_file])
+              connection_with_tls_takes_what_the_manual_says, error_names_the_bad_file])

@@ -91,8 +91,8 @@ class Connection:
 class Crowd(list):
     """Connections. Their clients read only in read_until()."""
 
-    def __init__(self, url, count):
-        super().__init__(Connection(url) for _ in range(count))
+    def __init__(self, url, count, tls=None):
+        super().__init__(Connection(url, tls) for _ in range(count))
 
     def __enter__(self):
         return self

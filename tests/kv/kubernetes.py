@@ -79,6 +79,23 @@ def clients_that_do_not_read_share_a_bounded_heap():
             assert len(client.call("Range", **PREFIX)["kvs"]) == 100
 
 
+def idle_connection_keeps_no_buffer_of_its_long_requests():
+    line = b"x" * 35_000
+    requests = (b"GET /version HTTP/1.1\r\n%s: %s\r\n\r\n" % (line, line) +
+                b"GET /version HTTP/1.1\r\na: %s\r\n\r\n" % line)
+    with Group(1) as group, contextlib.ExitStack() as stack:
+        server, before = group[1], heap(group[1])
+        for _ in range(500):
+            client, answers = stack.enter_context(connect(server)), b""
+            client.sendall(requests)
+            while answers.count(b"etcdserver") < 2:
+                assert (data := client.recv(1000))
+                answers += data
+        each = (heap(server) - before) // 500
+        ktap.note(f"each connection takes {each} bytes")
+        assert each < 20_000
+
+
 def health_warns_while_clients_are_refused():
     def warnings():
         report = json.loads(group.ctl(1, "-j", "group", "health", "demo").stdout)[0]
@@ -243,6 +260,7 @@ def status_shows_what_a_defragment_frees():
 
 resource.setrlimit(resource.RLIMIT_NOFILE, (FILES, FILES))
 ktap.run([default_limit_carries_8000_connections, clients_that_do_not_read_share_a_bounded_heap,
+          idle_connection_keeps_no_buffer_of_its_long_requests,
           health_warns_while_clients_are_refused,
           partitioned_server_sends_clients_to_their_other_endpoints,
           partitioned_server_keeps_watches_and_the_clients_of_its_other_address,

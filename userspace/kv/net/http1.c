@@ -8,6 +8,7 @@
 
 #define HEADER_MAX	(80 * KIB)
 #define PIPELINE_MAX	(64 * KIB)	/* bytes of later requests that are read ahead */
+#define LINE_KEPT	KIB		/* the buffers of a longer header line are freed */
 
 struct exchange {
 	llhttp_t parser;
@@ -27,6 +28,14 @@ struct exchange {
 	bool has_response;		/* all of the response is in the connection's output */
 };
 
+static void clear_line(struct buffer *b)
+{
+	if (b->room > LINE_KEPT)
+		buffer_free(b);
+	else
+		buffer_clear(b);
+}
+
 static int on_line_end(llhttp_t *parser)
 {
 	struct exchange *x = parser->data;
@@ -38,8 +47,8 @@ static int on_line_end(llhttp_t *parser)
 	x->expects |= bytes_are(buffer_bytes(&x->name), "expect");
 	if (!x->in_body)
 		call_header(x->call, buffer_bytes(&x->name), buffer_bytes(&x->value));
-	buffer_clear(&x->name);
-	buffer_clear(&x->value);
+	clear_line(&x->name);
+	clear_line(&x->value);
 	return 0;
 }
 
@@ -282,6 +291,8 @@ static bool http1_output(struct conn *c)
 		if (!parse(x, &later))
 			return false;
 		buffer_consume(&x->later, x->later.length - later.length);
+		if (!x->later.length)
+			buffer_free(&x->later);
 		c->paused = x->later.length > PIPELINE_MAX;
 	}
 	c->held_back = x->call && x->call->ticket.waits && !x->has_request;
