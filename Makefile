@@ -55,7 +55,7 @@ shell:
 #:                T=PREFIX selects some, and SHORT=1 leaves out the slow ones
 .PHONY: kunit-qemu
 kunit-qemu:
-	@$(call ticking_ktap,scripts/kunit --qemu $(T))
+	@$(call ticking_ktap,tests/kunit/run --qemu $(T))
 
 #: make check     run the main tests; ALSO="style html" adds parts
 .PHONY: check
@@ -137,20 +137,20 @@ check-all:
 #:                some, QUICK=1 builds without sanitizers
 .PHONY: unit
 unit:
-	@$(call ktap,scripts/unit $(T))
+	@$(call ktap,tests/unit/run $(T))
 
 #: make kunit     run unit tests and clusters in a kernel that has sanitizers; T=PREFIX selects
 #:                some tests
 .PHONY: kunit
 kunit:
-	@$(call ktap,scripts/kunit $(T))
+	@$(call ktap,tests/kunit/run $(T))
 
 #: make kunit-lockdep
 #:                compile a kernel with sanitizers and fault injection, and run the suites that
 #:                need a kernel in it; T=paxos runs all
 .PHONY: kunit-lockdep
 kunit-lockdep:
-	@$(call ticking_ktap,scripts/kunit --lockdep $(T))
+	@$(call ticking_ktap,tests/kunit/run --lockdep $(T))
 
 #: make userspace build the library and the tool, and run their tests that need no module
 .PHONY: userspace
@@ -181,20 +181,20 @@ dissector:
 .PHONY: sim
 sim:
 	@FROM=$(FROM) SEEDS=$(SEEDS) SEED=$(SEED) SET="$(SET)" SHRINK=$(SHRINK) SHORT=$(SHORT) \
-		scripts/sim
+		tests/sim/run
 
 #: make stories   run the protocol's example runs, and compare their output with the saved output;
 #:                WRITE=1 saves the new output instead
 .PHONY: stories
 stories:
-	@$(call ktap,WRITE=$(WRITE) scripts/stories)
+	@$(call ktap,WRITE=$(WRITE) tests/sim/stories/run)
 
 #: make latency   judge the latency of fixed scenes and of SEEDS=1000 random ones from FROM=1 on,
 #:                in the simulator; T=REGEX selects fixed scenes, with SEEDS=20 each;
 #:                SET="loss=0" replaces settings
 .PHONY: latency
 latency:
-	@$(call ktap,FROM=$(FROM) SEEDS=$(SEEDS) T='$(T)' SET="$(SET)" scripts/latency)
+	@$(call ktap,FROM=$(FROM) SEEDS=$(SEEDS) T='$(T)' SET="$(SET)" tests/sim/latency/run)
 
 #: make repairs   simulate trims, rebuilds and an operator who follows "group health", for
 #:                SEEDS=10000 seeds from FROM=1 on; SEED=N runs one seed and prints its events
@@ -207,18 +207,18 @@ repairs:
 #:                one cluster
 .PHONY: explore
 explore:
-	@$(call ktap,scripts/explore $(SET))
+	@$(call ktap,tests/model/explore $(SET))
 
 #: make spin      use the model checker spin to check the core's acceptors, with three ballots
 .PHONY: spin
 spin:
-	@$(call ktap,scripts/spin)
+	@$(call ktap,tests/model/spin)
 
 #: make fuzz      run the fuzzers under sanitizers, for SECONDS=60 in all; T=PREFIX selects some
 #:                fuzzers; SEED=1 determines the random inputs, SEED=0 picks a new seed each time
 .PHONY: fuzz
 fuzz:
-	@$(call ktap,FUZZ_SECONDS=$(or $(SECONDS),60) SEED=$(SEED) scripts/fuzz $(T))
+	@$(call ktap,FUZZ_SECONDS=$(or $(SECONDS),60) SEED=$(SEED) tests/fuzz/run $(T))
 
 #:
 #: Clusters in virtual machines
@@ -290,7 +290,7 @@ oldest:
 #:                RHEL 9, and run them
 .PHONY: old-libraries
 old-libraries:
-	@$(call ktap,scripts/old-libraries)
+	@$(call ktap,tests/portability/old-libraries)
 
 #: make own-kernel
 #:                test OWN_KERNEL=DIR, with the demo and a cluster test
@@ -301,7 +301,7 @@ own-kernel:
 #: make arch      run the core's unit tests on i386, arm64 and s390x, and build the module for arm64
 .PHONY: arch
 arch:
-	@$(call ktap,scripts/arch)
+	@$(call ktap,tests/portability/arch)
 
 #: make readme    test plain make as an ordinary user and on hosts that lack something, and commit a
 #:                value with the README's lines on Debian 12's oldest kernel
@@ -349,18 +349,18 @@ planted:
 #: make coverage  measure which branches of kmod/core the tests run; SEEDS=2000 SECONDS=60
 .PHONY: coverage
 coverage:
-	@$(call ktap,SEEDS=$(SEEDS) FUZZ_SECONDS=$(or $(SECONDS),60) scripts/coverage)
+	@$(call ktap,SEEDS=$(SEEDS) FUZZ_SECONDS=$(or $(SECONDS),60) tests/coverage/run)
 
 #: make lin       test the linearizability checker on known histories and N=20000 random ones
 .PHONY: lin
 lin:
-	@$(call ktap,N=$(N) SEED=$(SEED) scripts/lin)
+	@$(call ktap,N=$(N) SEED=$(SEED) tests/lin/run)
 
 #: make repeat    run cluster tests twice with SEED=1 and once with the next seed, and check that the
 #:                seed determines each; T=PREFIX selects some
 .PHONY: repeat
 repeat:
-	@$(call ktap,scripts/repeat $(value T))
+	@$(call ktap,tests/repeat/run $(value T))
 
 #: make ci        test how .ci/run chooses and counts its tests, what check-all records, the time
 #:                limit of a machine, and how the tables of the benchmark are written
@@ -396,4 +396,4 @@ bench:
 #:                or T=debian (the first four targets and check-all on a bare Debian 12 and 13)
 .PHONY: soak
 soak:
-	@$(call ktap,SEED=$(SEED) COUNT=$(COUNT) scripts/soak $(T))
+	@$(call ktap,SEED=$(SEED) COUNT=$(COUNT) tests/soak/run $(T))

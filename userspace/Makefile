@@ -235,7 +235,7 @@ promises: all
 
 .PHONY: levels
 levels:
-	@$(top)/scripts/levels | $(top)/scripts/ktap
+	@$(top)/tests/portability/levels | $(top)/scripts/ktap
 
 # The dynamic loader does not search a user's own directory.
 rpath := -Wl,-rpath,$${libdir}

@@ -12,7 +12,7 @@ sources_sum() (
 	set -o pipefail
 	cd "$top" && git ls-files -z --cached --others --exclude-standard -- Kbuild kmod uapi \
 		userspace tests/{bench,vm} scripts/{module,unpack} \
-		':!userspace/'{man,python,tests} ':!tests/bench/limits.sh' |
+		':!userspace/'{man,python,tests} ':!tests/bench/'{limits.sh,tables,latency-plot} |
 		sort -zu | xargs -0 sha256sum | sha256sum | cut -c 1-16
 )
 
@@ -30,9 +30,9 @@ figures_begin() {
 	done
 	kept=$out/figures.$(sources_sum) && mkdir -p "$out" && touch "$kept" || exit 1
 	if [ $# -eq 0 ]; then
-		list=$(kept_rows | jq -s . | "$top/scripts/bench-tables" --missing) || exit 1
+		list=$(kept_rows | jq -s . | "$top/tests/bench/tables" --missing) || exit 1
 	else
-		list=$(picked "$@" | grep -Fxf <("$top/scripts/bench-tables" --missing <<<'[]')) ||
+		list=$(picked "$@" | grep -Fxf <("$top/tests/bench/tables" --missing <<<'[]')) ||
 			die "no row of the manual begins with '$*'"
 	fi
 	read -ra names <<<"${list//$'\n'/ }"
@@ -47,13 +47,13 @@ figures_end() {
 		return
 	fi
 	if [ $# -gt 1 ]; then
-		"$top/scripts/bench-tables" --missing <"$build/bench.json" |
+		"$top/tests/bench/tables" --missing <"$build/bench.json" |
 			xargs -r echo '# still to measure:'
 		return
 	fi
 	said=$({
-		"$top/scripts/bench-tables" <"$build/bench.json" &&
-			"$top/scripts/latency-plot" <"$build/bench.json" >"$out/latency.svg" &&
+		"$top/tests/bench/tables" <"$build/bench.json" &&
+			"$top/tests/bench/latency-plot" <"$build/bench.json" >"$out/latency.svg" &&
 			cp "$out/latency.svg" "$top/Documentation/"
 	} 2>&1)
 	result $? 'write the tables and the plot' "$said"

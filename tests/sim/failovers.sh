@@ -2,10 +2,10 @@
 # shellcheck shell=bash
 #
 # The next leader and the time until it leads, with the default timeouts and three or five voters.
-# scripts/stories sources this file. Each fault prints the lines of a story. It strikes at the time
-# $at, when the node $leader leads.
+# tests/sim/stories/run sources this file. Each fault prints the lines of a story. It strikes at the
+# time $at, when the node $leader leads.
 
-# shellcheck disable=SC2154,SC2317	# scripts/stories sets $out; failover calls the faults
+# shellcheck disable=SC2154,SC2317	# tests/sim/stories/run sets $out; failover calls the faults
 
 # after N: print the Nth node after the leader
 after() {

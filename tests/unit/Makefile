@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # This Makefile builds one program, with ASan and UBSan. The program contains the core, a runner,
-# and the suites that need no kernel. scripts/unit calls this Makefile with CC=COMPILER and
+# and the suites that need no kernel. tests/unit/run calls this Makefile with CC=COMPILER and
 # O=DIRECTORY.
 
 top := ../..
