@@ -12,6 +12,7 @@
  * 4. The liar's links work again, and the run ends with the usual checks.
  */
 #include "lie.h"
+#include "state/divergence.h"
 #include "types/ballot.h"
 
 #define FIRST_ID	(3 * SIM_OTHERS + 500)	/* client id of the values at node 1 */
@@ -415,7 +416,7 @@ static bool has_lost_a_voter(const struct sim *sim)
 	return false;
 }
 
-/* Get a node that still waits for a value, a read, the log or a leader; 0 = none. */
+/* Get a node that still waits for a value, a read, the log, a leader or a match; 0 = none. */
 static uint8_t find_waiting(struct sim *sim, uint64_t *prefix)
 {
 	uint8_t id;
@@ -427,7 +428,8 @@ static uint8_t find_waiting(struct sim *sim, uint64_t *prefix)
 		const struct paxos_core *core = &sim_node(sim, id)->core;
 
 		if (id != lie.liar && (core->submissions.count || core->barriers.count ||
-				       core->log.prefix < *prefix || !core->leader.ballot))
+				       core->log.prefix < *prefix || !core->leader.ballot ||
+				       !paxos_divergence_serves(core)))
 			return id;
 	}
 	return 0;
