@@ -123,7 +123,7 @@ void paxos_admission_begin_sample(struct paxos_core *core, const struct paxos_su
  * @core: the group
  * @network_us: time for which the group's throughput must be in flight, to keep the links busy
  *
- * What the group has decided during the sample was in flight when it began, from all nodes. The
+ * The bytes decided during the sample were in flight when it began, from all nodes. The
  * target for that amount is the base and the bandwidth-delay product. Each node scales its own
  * part accordingly, so the target holds for any number of writers, without a message. The speed
  * of the disks enters only through the measured throughput.

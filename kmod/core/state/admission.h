@@ -5,7 +5,7 @@
 
 #include "state.h"
 
-/* What a group needs in flight to keep its disks busy: two batches of the journal. */
+/* Bytes in flight that keep a group's disks busy: two batches of the journal. */
 #define PAXOS_ADMISSION_BASE	(464U << 10)
 
 /* Bytes that a value needs in a datagram or in the journal beyond its length, roughly. */

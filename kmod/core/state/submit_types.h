@@ -73,7 +73,7 @@ struct paxos_submission {
  * struct paxos_admission_sample - a measurement of what the group has in flight
  * @timed: the submission whose decision ends it, NULL = no measurement is under way
  * @begun_ns: time when @timed was admitted
- * @decided: cost of all values that have been decided since then, whoever submitted them
+ * @decided: cost of all values that have been decided since then, from any node
  * @admitted: &paxos_admission.admitted at that time
  * @starves: a value was parked at that time, and none has had its turn since
  * @ended: @timed is decided, and the budget has yet to be adapted

@@ -810,6 +810,7 @@ static struct paxosnl_log *log_alloc(size_t name_size)
 	log->look_at = UINT64_MAX;
 	TAILQ_INIT(&log->locks);
 	TAILQ_INIT(&log->resting);
+	TAILQ_INIT(&log->unreleased);
 	return log;
 }
 

@@ -120,7 +120,7 @@ struct paxosnl_log {
 	struct failure blind;
 	struct lock_list locks;
 	struct lock_list resting;
-	LIST_HEAD(, paxosnl_lock) unreleased;
+	struct lock_list unreleased;
 	unsigned int upsets;
 	unsigned int releases;
 	uint64_t look_at;

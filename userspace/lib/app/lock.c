@@ -24,6 +24,7 @@
 /**
  * struct paxosnl_lock - a claim of this process; times are in ms, from nl_uptime()
  * @link: entry in &paxosnl_log.resting if @rests is set, else in &paxosnl_log.locks
+ * @deferred_link: entry in &paxosnl_log.unreleased, if @deferred is set
  * @log: the handle
  * @rests: the lock is held, and needs no step until its renewal is due or its claim goes
  * @own: the claim, with the stamp of the last request
@@ -48,7 +49,6 @@
  * @leaves: the release is not decided yet, so it is repeated, also after its report
  * @after: the release waits for the results of so many of the handle's values, see &writer.added
  * @deferred: the release has had to wait, and is not submitted yet
- * @deferred_link: entry in &paxosnl_log.unreleased, if @deferred is set
  * @closed: the program has closed the lock
  * @report_at: time at which the program gets the result of the release, from nl_now();
  *	UINT64_MAX = it awaits none
@@ -58,6 +58,7 @@
  */
 struct paxosnl_lock {
 	TAILQ_ENTRY(paxosnl_lock) link;
+	TAILQ_ENTRY(paxosnl_lock) deferred_link;
 	struct paxosnl_log *log;
 	bool rests;
 	struct claim own;
@@ -76,7 +77,6 @@ struct paxosnl_lock {
 	bool leaves;
 	uint64_t after;
 	bool deferred;
-	LIST_ENTRY(paxosnl_lock) deferred_link;
 	bool closed;
 	uint64_t report_at;
 	paxosnl_done_cb done;
@@ -200,10 +200,10 @@ static void lock_release(struct paxosnl_lock *lock)
 {
 	lock->leaves = true;
 	if (lock->deferred)
-		LIST_REMOVE(lock, deferred_link);
+		TAILQ_REMOVE(&lock->log->unreleased, lock, deferred_link);
 	lock->deferred = lock_awaits_values(lock);
 	if (lock->deferred) {
-		LIST_INSERT_HEAD(&lock->log->unreleased, lock, deferred_link);
+		TAILQ_INSERT_HEAD(&lock->log->unreleased, lock, deferred_link);
 		lock->next_at = 0;
 	} else {
 		lock_request(lock, CLAIM_RELEASE);
@@ -217,7 +217,7 @@ static bool lock_awaits_release(const struct paxosnl_lock *lock)
 
 	if (lock->own.stamp)
 		return false;
-	LIST_FOREACH(closed, &lock->log->unreleased, deferred_link)
+	TAILQ_FOREACH(closed, &lock->log->unreleased, deferred_link)
 		if (!strcmp(closed->own.shown.name, lock->own.shown.name))
 			return true;
 	return false;
@@ -636,7 +636,7 @@ void locks_free(struct paxosnl_log *log)
 {
 	struct paxosnl_lock *lock;
 
-	LIST_INIT(&log->unreleased);
+	TAILQ_INIT(&log->unreleased);
 	while ((lock = TAILQ_FIRST(&log->locks))) {
 		TAILQ_REMOVE(&log->locks, lock, link);
 		free(lock);
