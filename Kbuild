@@ -103,6 +103,7 @@ paxos-kernel := \
 	kmod/control/peer.o \
 	kmod/control/submit.o \
 	kmod/control/turn.o \
+	kmod/free.o \
 	kmod/group/addr.o \
 	kmod/group/aead.o \
 	kmod/group/backlog.o \

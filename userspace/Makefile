@@ -116,7 +116,8 @@ $(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
 
 # The sandbox runs these files of the module, on the interfaces in sandbox/kernel.h.
 module_sources := $(wildcard $(addprefix $(top)/kmod/,core/*.c core/*/*.c netlink/*.c)) \
-	$(patsubst %,$(top)/kmod/%.c,run $(addprefix control/,channel config follow lend owner submit) \
+	$(patsubst %,$(top)/kmod/%.c,free run \
+		$(addprefix control/,channel config follow lend owner submit) \
 		$(addprefix output/,complete decided nlmsg notify) \
 		$(addprefix group/,group memory stats))
 node_objects := $(patsubst $(top)/%.c,$(build)/obj/nodes/%.o, \

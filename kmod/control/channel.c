@@ -27,6 +27,7 @@
 #include "channel.h"
 #include "core/state/submission.h"
 #include "follow.h"
+#include "free.h"
 #include "group/group.h"
 #include "group/slab.h"
 #include "lend.h"

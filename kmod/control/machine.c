@@ -8,6 +8,7 @@
 #include <linux/suspend.h>
 #include <net/net_namespace.h>
 
+#include "free.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "machine.h"

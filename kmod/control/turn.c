@@ -13,6 +13,7 @@
 
 #include "channel.h"
 #include "follow.h"
+#include "free.h"
 #include "group/group.h"
 #include "output/complete.h"
 #include "turn.h"

@@ -240,8 +240,6 @@ struct paxos_group *paxos_group_lookup(struct paxos_net *home, u32 id);
 struct paxos_group *paxos_group_find_id(struct paxos_net *home, u32 id);
 struct paxos_group *paxos_group_find_name(struct paxos_net *home, const char *name);
 struct paxos_group *paxos_group_next(struct paxos_net *home, u32 *id);
-void paxos_group_clear_core(struct paxos_core *core);
-void paxos_group_put(struct paxos_group *group);
 
 bool paxos_group_identity(struct paxos_group *group, u8 *identity);
 bool paxos_group_peer_addr(struct paxos_group *group, u8 node, struct paxos_addr *addr);

@@ -15,6 +15,7 @@
 #include <linux/slab.h>
 
 #include "core/journal/restore.h"
+#include "free.h"
 #include "group/group.h"
 #include "group/memory.h"
 #include "group/stats.h"

@@ -14,6 +14,7 @@
 
 #include "control/owner.h"
 #include "family.h"
+#include "free.h"
 #include "group/addr.h"
 #include "group/group.h"
 #include "group/pernet.h"

@@ -11,6 +11,7 @@
 #include "control/peer.h"
 #include "control/submit.h"
 #include "family.h"
+#include "free.h"
 #include "group/backlog.h"
 #include "group/group.h"
 #include "group/pernet.h"

@@ -7,6 +7,7 @@
 #include <linux/paxos.h>
 
 #include "family.h"
+#include "free.h"
 #include "group/group.h"
 #include "netlink_gen.h"
 #include "output/nlmsg.h"

@@ -10,6 +10,7 @@
 #include "control/peer.h"
 #include "control/submit.h"
 #include "family.h"
+#include "free.h"
 #include "group/addr.h"
 #include "group/group.h"
 #include "group/pernet.h"

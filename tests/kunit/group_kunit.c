@@ -16,6 +16,7 @@
 #include "control/peer.h"
 #include "control/submit.h"
 #include "core/state/submission.h"
+#include "free.h"
 #include "group/group.h"
 #include "group/memory.h"
 #include "group/pernet.h"

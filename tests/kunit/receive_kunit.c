@@ -13,6 +13,7 @@
 #include "control/config.h"
 #include "control/peer.h"
 #include "core/wire/bundle.h"
+#include "free.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "group/socket.h"

@@ -17,6 +17,7 @@
 
 #include "control/config.h"
 #include "control/peer.h"
+#include "free.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "group/socket.h"

@@ -6,6 +6,7 @@
 #include "../paxosctl/sandbox/nodes.h"
 #include "control/config.h"
 #include "control/peer.h"
+#include "free.h"
 #include "group/scratch.h"
 #include "group/stats.h"
 #include "group/timer.h"
