@@ -103,31 +103,31 @@ paxos-kernel := \
 	kmod/control/peer.o \
 	kmod/control/submit.o \
 	kmod/control/turn.o \
+	kmod/crypto/aead.o \
+	kmod/crypto/cipher.o \
+	kmod/crypto/universal.o \
+	kmod/crypto/wipe.o \
 	kmod/free.o \
 	kmod/group/addr.o \
-	kmod/group/aead.o \
-	kmod/group/backlog.o \
-	kmod/group/cipher.o \
-	kmod/group/demux.o \
 	kmod/group/group.o \
-	kmod/group/memory.o \
 	kmod/group/pernet.o \
 	kmod/group/quota.o \
-	kmod/group/scratch.o \
-	kmod/group/slab.o \
-	kmod/group/socket.o \
 	kmod/group/stats.o \
 	kmod/group/thread.o \
 	kmod/group/timer.o \
 	kmod/group/trace.o \
-	kmod/group/train.o \
-	kmod/group/universal.o \
-	kmod/group/wipe.o \
 	kmod/input/journal_work.o \
 	kmod/input/receive.o \
 	kmod/input/scrub_work.o \
 	kmod/input/tick.o \
 	kmod/main.o \
+	kmod/memory/memory.o \
+	kmod/memory/scratch.o \
+	kmod/memory/slab.o \
+	kmod/net/backlog.o \
+	kmod/net/demux.o \
+	kmod/net/socket.o \
+	kmod/net/train.o \
 	kmod/netlink/ballot.o \
 	kmod/netlink/counter.o \
 	kmod/netlink/family.o \
@@ -172,6 +172,8 @@ paxos-$(CONFIG_PAXOS_KUNIT_TEST) += $(paxos-suites)
 endif
 
 ccflags-y += -I$(src)/kmod -I$(src)/kmod/core -I$(src)/uapi
+# The kernel has folders net and crypto, too. A name in quotes must find the module's header.
+ccflags-y += -iquote$(src)/kmod
 ccflags-y += -D'pr_fmt(fmt)=KBUILD_MODNAME ": " fmt'
 
 # A kernel with CONFIG_WERROR, such as RHEL's, must not lose the module to a new compiler's warning.

@@ -5,12 +5,12 @@
 #include <linux/sched.h>
 #include <linux/slab.h>
 
+#include "crypto/universal.h"
+#include "crypto/wipe.h"
 #include "free.h"
-#include "group/backlog.h"
 #include "group/group.h"
 #include "group/stats.h"
-#include "group/universal.h"
-#include "group/wipe.h"
+#include "net/backlog.h"
 
 /* Number of log pages to free between two calls of cond_resched(). */
 #define CLEAR_PAGES	16

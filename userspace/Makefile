@@ -119,7 +119,7 @@ module_sources := $(wildcard $(addprefix $(top)/kmod/,core/*.c core/*/*.c netlin
 	$(patsubst %,$(top)/kmod/%.c,free run \
 		$(addprefix control/,channel config follow lend owner submit) \
 		$(addprefix output/,complete decided nlmsg notify) \
-		$(addprefix group/,group memory stats))
+		memory/memory group/group group/stats)
 node_objects := $(patsubst $(top)/%.c,$(build)/obj/nodes/%.o, \
 	$(module_sources) $(wildcard $(here)sandbox/*.c) $(here)port/cipher.c)
 # As in the kernel, they are always optimized.
@@ -129,7 +129,7 @@ node_flags := $(filter-out $(warnings) -I$(here)lib -Werror=format% -O%,$(flags)
 	-I$(top)/kmod -I$(top)/kmod/core
 
 # An empty file stands for each header that only the kernel has.
-$(build)/obj/nodes/empty: $(wildcard $(top)/kmod/*.[ch] $(top)/kmod/[!c]*/*.[ch] $(top)/kmod/control/*)
+$(build)/obj/nodes/empty: $(wildcard $(addprefix $(top)/kmod/,*.[ch] [!c]*/*.[ch] control/* crypto/*))
 	@sed -n 's,^#include <\(.*\)>,$@/\1,p' $^ | sort -u | \
 		grep -v 'linux/\(paxos.*\|types\|netlink\|errno\)\.h' | \
 		while read -r name; do mkdir -p "$${name%/*}" && : >>"$$name" || exit; done

@@ -11,7 +11,7 @@
 #include "core/state/submission.h"
 #include "group/group.h"
 #include "group/pernet.h"
-#include "group/scratch.h"
+#include "memory/scratch.h"
 #include "output/complete.h"
 #include "output/notify.h"
 #include "owner.h"

@@ -6,10 +6,10 @@
 #include <linux/slab.h>
 
 #include "group/addr.h"
-#include "group/backlog.h"
 #include "group/group.h"
 #include "group/pernet.h"
-#include "group/socket.h"
+#include "net/backlog.h"
+#include "net/socket.h"
 #include "output/notify.h"
 #include "output/remote.h"
 #include "output/xmit.h"

@@ -14,8 +14,8 @@
 #include <linux/paxos_channel.h>
 
 #include "group/group.h"
-#include "group/memory.h"
-#include "group/slab.h"
+#include "memory/memory.h"
+#include "memory/slab.h"
 #include "run.h"
 #include "submit.h"
 

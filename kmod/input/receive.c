@@ -6,14 +6,14 @@
 #include <net/sock.h>
 
 #include "core/wire/bundle.h"
-#include "group/cipher.h"
+#include "crypto/cipher.h"
 #include "group/group.h"
 #include "group/pernet.h"
-#include "group/scratch.h"
-#include "group/socket.h"
 #include "group/stats.h"
 #include "group/timer.h"
 #include "group/trace.h"
+#include "memory/scratch.h"
+#include "net/socket.h"
 #include "output/coalesce.h"
 #include "output/remote.h"
 #include "receive.h"

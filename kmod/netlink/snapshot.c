@@ -10,7 +10,7 @@
 #include "core/replica/rekey.h"
 #include "family.h"
 #include "group/group.h"
-#include "group/memory.h"
+#include "memory/memory.h"
 #include "netlink_gen.h"
 #include "output/nlmsg.h"
 

@@ -5,9 +5,9 @@
 #include "core/wire/bundle.h"
 #include "group/addr.h"
 #include "group/group.h"
-#include "group/scratch.h"
 #include "group/stats.h"
 #include "group/trace.h"
+#include "memory/scratch.h"
 #include "xmit.h"
 
 static struct paxos_coalesce *this_coalesce(void)

@@ -15,8 +15,8 @@
 #include "decided.h"
 #include "group/group.h"
 #include "group/pernet.h"
-#include "group/slab.h"
 #include "group/stats.h"
+#include "memory/slab.h"
 #include "nlmsg.h"
 
 static_assert(sizeof(struct paxos_completion) <= sizeof(struct paxos_submission));

@@ -18,7 +18,7 @@
 #include "core/state/reap.h"
 #include "group/group.h"
 #include "group/pernet.h"
-#include "group/socket.h"
+#include "net/socket.h"
 #include "group/timer.h"
 #include "nlmsg.h"
 #include "core/transport/loss.h"

@@ -17,10 +17,10 @@
 #include "core/leader/quiesce.h"
 #include "group/group.h"
 #include "group/pernet.h"
-#include "group/socket.h"
 #include "group/stats.h"
 #include "group/timer.h"
 #include "group/trace.h"
+#include "net/socket.h"
 #include "remote.h"
 #include "xmit.h"
 

@@ -8,12 +8,12 @@
 
 #include "coalesce.h"
 #include "core/transport/host_queue.h"
-#include "group/cipher.h"
+#include "crypto/cipher.h"
 #include "group/group.h"
-#include "group/scratch.h"
 #include "group/stats.h"
 #include "group/trace.h"
-#include "group/train.h"
+#include "memory/scratch.h"
+#include "net/train.h"
 #include "send.h"
 #include "xmit.h"
 

@@ -13,11 +13,11 @@
 #include <net/route.h>
 #include <net/udp.h>
 
-#include "group/backlog.h"
 #include "group/group.h"
 #include "group/pernet.h"
-#include "group/socket.h"
 #include "group/stats.h"
+#include "net/backlog.h"
+#include "net/socket.h"
 #include "xmit.h"
 
 /* An IPv4 packet of this many bytes fits every path, even with the headers of a tunnel. */

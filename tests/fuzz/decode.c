@@ -4,7 +4,7 @@
  * refusing the input. The decoder must not read beyond the input. A decoded message must give the
  * same bytes when it is encoded again.
  */
-#include "../../kmod/group/cipher.h"
+#include "../../kmod/crypto/cipher.h"
 #include "fuzz.h"
 #include "types/pool.h"
 #include "wire/bundle.h"

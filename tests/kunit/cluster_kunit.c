@@ -3,9 +3,9 @@
 
 #include "cluster.h"
 
-#include "group/cipher.h"
+#include "crypto/cipher.h"
 #ifdef __KERNEL__
-#include "group/scratch.h"
+#include "memory/scratch.h"
 #endif
 #include "core/order.h"
 

@@ -16,10 +16,10 @@
 #include "free.h"
 #include "group/group.h"
 #include "group/pernet.h"
-#include "group/socket.h"
 #include "group/stats.h"
 #include "group/timer.h"
 #include "input/receive.h"
+#include "net/socket.h"
 #include "run.h"
 #include "seal.h"
 

@@ -20,9 +20,9 @@
 #include "free.h"
 #include "group/group.h"
 #include "group/pernet.h"
-#include "group/socket.h"
 #include "group/stats.h"
 #include "input/receive.h"
+#include "net/socket.h"
 #include "seal.h"
 
 #define GROUP		0x75647000

@@ -2,7 +2,7 @@
 /* The cipher for programs that run the core in userspace, from libsodium. */
 #include <sodium.h>
 
-#include "../../kmod/group/cipher.h"
+#include "../../kmod/crypto/cipher.h"
 
 #define HEADER	sizeof(struct paxos_wire_header)
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The network between the nodes: a queue of datagrams. Only a node's fault loses some. */
-#include "group/cipher.h"
-#include "group/scratch.h"
+#include "crypto/cipher.h"
 #include "group/stats.h"
+#include "memory/scratch.h"
 #include "output/send.h"
 #include "run.h"
 #include "sandbox.h"

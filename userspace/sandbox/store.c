@@ -2,10 +2,10 @@
 /* A node's journal, in place of journal_work.c. It ends with the sandbox, and needs no flush. */
 #include <unistd.h>
 
-#include "group/memory.h"
 #include "group/timer.h"
 #include "input/journal_work.h"
 #include "input/scrub_work.h"
+#include "memory/memory.h"
 #include "run.h"
 #include "sandbox.h"
 

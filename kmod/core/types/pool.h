@@ -2,7 +2,7 @@
 /*
  * The pool is the memory of a group. It consists of chunks of four sizes. Each size is called a
  * class. The core takes chunks from the pool and never allocates memory itself. The pool's owner
- * (kmod/group/memory.c in the module) has a worker that may sleep. This worker adds chunks before
+ * (kmod/memory/memory.c in the module) has a worker that may sleep. This worker adds chunks before
  * they are needed, up to a limit on their total size. P36
  */
 #ifndef _PAXOS_CORE_POOL_H

@@ -11,7 +11,7 @@
 #include <net/sock.h>
 #include <net/udp_tunnel.h>
 
-#include "pernet.h"
+#include "group/pernet.h"
 #include "socket.h"
 
 /* UDP calls encap_rcv if encap_type is not 0. The value has no other meaning here. */

@@ -6,7 +6,7 @@
 #include <linux/spinlock.h>
 #include <linux/workqueue.h>
 
-#include "addr.h"
+#include "group/addr.h"
 
 struct socket;
 

@@ -8,7 +8,7 @@
 
 #include "aead.h"
 #include "cipher.h"
-#include "scratch.h"
+#include "memory/scratch.h"
 
 #define HEADER		sizeof(struct paxos_wire_header)
 #define TRAILER		(PAXOS_WIRE_AEAD_TAG + PAXOS_WIRE_NONCE)

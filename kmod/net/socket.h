@@ -6,8 +6,8 @@
 #include <linux/if.h>
 #include <linux/list.h>
 
-#include "addr.h"
 #include "demux.h"
+#include "group/addr.h"
 #include "train.h"
 
 struct netlink_ext_ack;

@@ -11,10 +11,10 @@
 #include <linux/sizes.h>
 #include <net/paxos_udp.h>
 
-#include "pernet.h"
+#include "group/pernet.h"
+#include "group/stats.h"
+#include "group/timer.h"
 #include "socket.h"
-#include "stats.h"
-#include "timer.h"
 #include "train.h"
 
 /*

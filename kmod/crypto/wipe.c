@@ -10,7 +10,7 @@
 
 #include "aead.h"
 #include "cipher.h"
-#include "scratch.h"
+#include "memory/scratch.h"
 #include "wipe.h"
 
 static DEFINE_PER_CPU(struct work_struct, wipes);

@@ -12,10 +12,10 @@
 #include <linux/slab.h>
 
 #include "core/state/reap.h"
-#include "group.h"
+#include "group/group.h"
+#include "group/stats.h"
 #include "memory.h"
 #include "slab.h"
-#include "stats.h"
 
 /* Maximum number of chunks to add to or take from a pool in one go, under the group's lock. */
 #define CHUNKS_AT_ONCE		256
