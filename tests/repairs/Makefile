@@ -4,14 +4,17 @@
 
 top := ../..
 lib := $(top)/userspace/lib
+ctl := $(top)/userspace/paxosctl
 out := $(top)/build/planted
 CFLAGS := -Wall -Wextra -Wno-missing-field-initializers -Werror
-flags := -std=gnu11 -g -O2 -flto -flto-partition=one -I$(lib) -I$(top)/uapi
+flags := -std=gnu11 -g -O2 -flto -flto-partition=one -I$(lib) -I$(ctl) -I$(top)/uapi
 
 model := $(filter-out main.c planted.c,$(wildcard *.c))
-judges := $(patsubst %,$(lib)/maintenance/%.c,application health heirs margin tally trim)
-others := $(patsubst %,$(lib)/maintenance/%.c,need node pause quarantine rebuild remedy room)
-inputs := $(model) $(judges) $(others) $(wildcard *.h $(lib)/maintenance/*.h)
+judges := $(lib)/maintenance/application.c \
+	$(patsubst %,$(ctl)/policy/%.c,health heirs margin tally) $(lib)/maintenance/trim.c
+others := $(patsubst %,$(lib)/maintenance/%.c,node quarantine room) \
+	$(patsubst %,$(ctl)/policy/%.c,need pause rebuild remedy view)
+inputs := $(model) $(judges) $(others) $(wildcard *.h $(lib)/maintenance/*.h $(ctl)/policy/*.h)
 
 $(top)/build/repairs: main.c $(inputs)
 	mkdir -p $(@D)
@@ -24,4 +27,5 @@ $(out)/planted: planted.c plant.py $(inputs)
 	rm -rf $(out)
 	mkdir -p $(out)
 	./plant.py $(out) $(judges)
-	$(CC) $(flags) -I. -I$(lib)/maintenance -o $@ planted.c $(model) $(others) $(out)/*.c
+	$(CC) $(flags) -I. -I$(lib)/maintenance -I$(ctl)/policy -o $@ planted.c $(model) \
+		$(others) $(out)/*.c

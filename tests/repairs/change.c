@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The commands that change the voters or delete a host's files, with the product's checks. */
-#include "maintenance/heirs.h"
-#include "maintenance/tally.h"
+#include "policy/heirs.h"
+#include "policy/tally.h"
 #include "rules.h"
 
 #define TIMEOUT		20000

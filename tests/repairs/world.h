@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * A group in virtual time. All decisions are those of userspace/lib/logic. Kernel, files,
+ * A group in virtual time, run by lib/maintenance and paxosctl/policy. Kernel, files,
  * connections and application are modelled. Times are in ms, and each entry takes ENTRY bytes.
  */
 #ifndef REPAIRS_WORLD_H
@@ -9,8 +9,9 @@
 #include <inttypes.h>
 #include <sys/param.h>
 
-#include "maintenance/health.h"
-#include "maintenance/margin.h"
+#include "policy/health.h"
+#include "policy/margin.h"
+#include "policy/view.h"
 
 #define RULES	9
 #define HOSTS	5

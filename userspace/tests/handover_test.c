@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of maintenance/handover.c in virtual time. Node 1 leads at first, and node 3 is to. */
+/* Tests of policy/handover.c in virtual time. Node 1 leads at first, and node 3 is to. */
 #include "logic/rule.h"
-#include "maintenance/handover.h"
+#include "policy/handover.h"
 #include "tap.h"
 
 #define BEGIN		1000000

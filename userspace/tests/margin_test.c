@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Which voters count, and which hosts the group can spare. */
-#include "maintenance/heirs.h"
+#include "policy/heirs.h"
 #include "tap.h"
 
 #define N(node)	nodes_only(node)

@@ -2,7 +2,7 @@
 /* Tests the schedule of the scrubs and the wait of "group scrub", in virtual time. */
 #include <string.h>
 
-#include "maintenance/scrub.h"
+#include "policy/scrub.h"
 #include "tap.h"
 
 #define SECOND	UINT64_C(1000)

@@ -19,10 +19,11 @@
 
 #include "driver/reader.h"
 #include "helper/run.h"
-#include "maintenance/health.h"
 #include "netlink/nl.h"
 #include "peer/record.h"
 #include "peer/transfer.h"
+#include "policy/health.h"
+#include "policy/view.h"
 #include "scrub/files.h"
 #include "snapshot/condition.h"
 #include "tap.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* When a node may use another device, and when it may give up its journal. */
 #include "cluster/verdict.h"
-#include "maintenance/margin.h"
+#include "policy/margin.h"
 #include "tap.h"
 
 #define N(node)	nodes_only(node)

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* One reading of a node, and what trims, rebuilds, members and health make of it. */
+/* One reading of a node, and what trims and saves make of it. */
 #ifndef PAXOSNL_NODE_H
 #define PAXOSNL_NODE_H
 
 #include "application.h"
-#include "rebuild.h"
+#include "quarantine.h"
 #include "room.h"
+#include "trim.h"
 
 /* The lowest states on their way from some instance on, as in &struct trim_activity. */
 struct underway {
@@ -62,11 +63,8 @@ struct node_facts {
 
 bool node_is_filling(const struct node_facts *f);
 struct trim_view node_log(const struct node_facts *f);
-struct rebuild_view node_view(const struct node_facts *f);
-void node_view_member(struct rebuild_view *v, uint32_t node, uint64_t trim, uint64_t prefix);
+bool node_saves_here(const struct node_facts *f);
 bool node_state_is_fetched(const struct node_facts *f);
-uint64_t node_copy(const struct node_facts *f, uint64_t verified);
-struct holdings node_holdings(const struct node_facts *f);
 
 uint64_t node_state_size(const struct node_facts *f);
 struct room node_room(const struct node_facts *f);

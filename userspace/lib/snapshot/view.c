@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /*
- * Reads the facts of a node, which maintenance/node.c and maintenance/health.c judge. A caller asks
+ * Reads the facts of a node, which maintenance/node.c and policy/health.c judge. A caller asks
  * for the parts that it needs, so a calm node costs few system calls, and no part is read twice.
  */
 #include <errno.h>

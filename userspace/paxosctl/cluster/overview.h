@@ -3,8 +3,8 @@
 #ifndef PAXOSCTL_OVERVIEW_H
 #define PAXOSCTL_OVERVIEW_H
 
-#include "maintenance/margin.h"
 #include "peer/status.h"
+#include "policy/margin.h"
 
 #define NOT_KNOWN	UINT64_MAX
 

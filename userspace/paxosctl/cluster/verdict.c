@@ -3,7 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "maintenance/margin.h"
+#include "policy/margin.h"
 #include "verdict.h"
 
 static bool has_incarnation(const struct journal_facts *f, const struct device_stamp *stamp)

@@ -4,7 +4,7 @@
 #define PAXOSCTL_GROUP_H
 
 #include "config/config.h"
-#include "maintenance/margin.h"
+#include "policy/margin.h"
 
 /* group.c */
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* paxosctl leader transfer: drives maintenance/handover.c, at any member. */
+/* paxosctl leader transfer: drives policy/handover.c, at any member. */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>

@@ -3,9 +3,9 @@
 #ifndef PAXOSCTL_CHECK_H
 #define PAXOSCTL_CHECK_H
 
-#include "maintenance/health.h"
 #include "netlink/nl.h"
 #include "peer/census.h"
+#include "policy/health.h"
 #include "snapshot/snapshot.h"
 #include "util/report.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Reads the facts of the log and the snapshots, and puts the verdict of maintenance/health.c in
+ * Reads the facts of the log and the snapshots, and puts the verdict of policy/health.c in
  * words.
  */
 #include <errno.h>
@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "check.h"
+#include "policy/view.h"
 #include "trim/trim.h"
 
 #define MIB		(1024 * 1024)

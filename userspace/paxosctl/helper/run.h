@@ -3,8 +3,8 @@
 #ifndef PAXOSCTL_RUN_H
 #define PAXOSCTL_RUN_H
 
-#include "maintenance/rebuild.h"
 #include "peer/transfer.h"
+#include "policy/rebuild.h"
 
 int helper_run(struct ctl *ctl, int argc, char **argv);
 int helper_probe(const struct store *st);

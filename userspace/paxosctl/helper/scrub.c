@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Carries out the schedule of maintenance/scrub.c. A child reads, so a slow disk delays no trim. */
+/* Carries out the schedule of policy/scrub.c. A child reads, so a slow disk delays no trim. */
 #include <errno.h>
 #include <signal.h>
 #include <string.h>

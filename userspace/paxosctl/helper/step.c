@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Gives the machine in maintenance/rebuild.c its view of the node, and carries out its actions. */
+/* Gives the machine in policy/rebuild.c its view of the node, and carries out its actions. */
 #include <errno.h>
 #include <string.h>
 #include <sys/file.h>
@@ -9,6 +9,7 @@
 
 #include "helper.h"
 #include "netlink/leader.h"
+#include "policy/view.h"
 
 bool helper_is_crowded(const struct helper *h)
 {

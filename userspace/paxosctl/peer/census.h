@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Reads the facts from which maintenance/margin.c counts the voters. Functions return 0 or -errno.
+ * Reads the facts from which policy/margin.c counts the voters. Functions return 0 or -errno.
  */
 #ifndef PAXOSCTL_CENSUS_H
 #define PAXOSCTL_CENSUS_H
 
-#include "maintenance/margin.h"
+#include "policy/margin.h"
 #include "util/paxosctl.h"
 
 #define CENSUS_PAUSE	25	/* ms between two looks */

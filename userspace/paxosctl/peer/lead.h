@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_LEAD_H
 #define PAXOSCTL_LEAD_H
 
-#include "maintenance/handover.h"
+#include "policy/handover.h"
 #include "transfer.h"
 
 /* These numbers are on the wire. */

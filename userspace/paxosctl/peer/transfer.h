@@ -9,7 +9,7 @@
 
 #include <sys/socket.h>
 
-#include "maintenance/holdings.h"
+#include "policy/holdings.h"
 #include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 

@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_SCRUB_FILES_H
 #define PAXOSCTL_SCRUB_FILES_H
 
-#include "maintenance/scrub.h"
+#include "policy/scrub.h"
 #include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 

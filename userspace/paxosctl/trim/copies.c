@@ -7,7 +7,7 @@
 #include <poll.h>
 #include <sys/param.h>
 
-#include "maintenance/heirs.h"
+#include "policy/heirs.h"
 #include "trim.h"
 
 #define AGAIN_MS	500	/* between two surveys */

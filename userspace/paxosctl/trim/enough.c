@@ -6,8 +6,8 @@
 #include <errno.h>
 #include <poll.h>
 
-#include "maintenance/margin.h"
-#include "maintenance/tally.h"
+#include "policy/margin.h"
+#include "policy/tally.h"
 #include "trim.h"
 
 #define AGAIN_MS	300	/* between two surveys */

@@ -5,7 +5,8 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
-#include "maintenance/heirs.h"
+#include "policy/heirs.h"
+#include "policy/view.h"
 #include "trim.h"
 
 #define CHECKS		64		/* one listener may answer for several groups */

@@ -3,8 +3,8 @@
 #ifndef PAXOSCTL_TRIM_H
 #define PAXOSCTL_TRIM_H
 
-#include "maintenance/remedy.h"
 #include "peer/ask.h"
+#include "policy/remedy.h"
 
 #define APPLICATION_TEXT	360
 

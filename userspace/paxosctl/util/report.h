@@ -6,8 +6,8 @@
 #ifndef PAXOSCTL_REPORT_H
 #define PAXOSCTL_REPORT_H
 
-#include "maintenance/rebuild.h"
 #include "paxosctl.h"
+#include "policy/rebuild.h"
 
 /* The work that an error has hit. */
 enum trouble {

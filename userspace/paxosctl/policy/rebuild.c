@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "application.h"
+#include "maintenance/application.h"
 #include "need.h"
 #include "pause.h"
 #include "rebuild.h"

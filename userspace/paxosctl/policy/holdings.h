@@ -3,7 +3,7 @@
 #ifndef PAXOSNL_HOLDINGS_H
 #define PAXOSNL_HOLDINGS_H
 
-#include "trim.h"
+#include "maintenance/trim.h"
 
 /**
  * struct holdings - what a member has

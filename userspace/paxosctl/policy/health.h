@@ -3,7 +3,7 @@
 #ifndef PAXOSNL_HEALTH_H
 #define PAXOSNL_HEALTH_H
 
-#include "node.h"
+#include "maintenance/node.h"
 #include "remedy.h"
 
 enum severity { SEVERITY_NONE, SEVERITY_WARNING, SEVERITY_FAULT };

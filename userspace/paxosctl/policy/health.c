@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "health.h"
+#include "view.h"
 
 #define MIB		(1024 * 1024)
 #define PERIOD_MIN	10000	/* ms; a shorter period shows no rate of writes */

@@ -4,7 +4,7 @@
 #define PAXOSNL_REBUILD_H
 
 #include "holdings.h"
-#include "quarantine.h"
+#include "maintenance/quarantine.h"
 
 #define ROUND		1000	/* the machine gets a step at least this often */
 #define LOOK_BUSY	5	/* between two looks at a log that may soon need a trim */

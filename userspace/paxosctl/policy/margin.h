@@ -3,7 +3,7 @@
 #ifndef PAXOSNL_MARGIN_H
 #define PAXOSNL_MARGIN_H
 
-#include "trim.h"
+#include "maintenance/trim.h"
 
 /*
  * One look cannot tell a busy voter from one that is stuck, because both lack some entries. So a
