@@ -17,6 +17,9 @@
 #define SUM_SIZE	8
 #define POSITION_SIZE	28
 #define POSITION_TOTAL	20	/* offset of the sum of the checksums */
+#define LINEAGE_SIZE	16
+/* In the version of a file. Releases before 0.5 would count dead records, and refuse this bit. */
+#define MARK_DEAD	0x80000000U
 #define OUT_OF_PLACE	"records are missing or out of place"
 
 /* How the check of a file ends. A crash counts as CHECK_DAMAGED; other statuses tell nothing. */
@@ -53,6 +56,18 @@ struct disk {
 	uint64_t burst;		/* bytes from the file since disk_read_ahead() */
 };
 
+/* A write transaction, which stays in the thread that has begun it. */
+struct writing {
+	struct disk *disk;
+	MDB_txn *txn;
+	MDB_cursor *cursor;
+	struct label last;	/* the highest label at its beginning */
+	size_t size;		/* of the file then */
+	size_t base;		/* number of the last commit then */
+	uint64_t total;		/* becomes &disk.total */
+	int lack;		/* 0 = each write has had room */
+};
+
 struct frozen {
 	struct disk *disk;
 	MDB_txn *txn;
@@ -70,6 +85,15 @@ static const struct label lineage_label = { { LABEL_LINEAGE }, 1 };
 
 /* disk.c */
 struct disk *file_open(const char *path, enum purpose purpose, struct position *at);
+void file_begin_reading(struct disk *d);
+void file_renew_reading(struct disk *d);
+
+/* commit.c */
+struct writing write_begin(struct disk *d);
+void write_edit(struct writing *w, struct label at, struct bytes record);
+bool write_end(struct writing *w);
+
+/* damage.c */
 /* Ends the guard of this thread. Without one, it ends the process. */
 __noreturn void file_give_up(const struct disk *d, const char *why);
 __noreturn void file_fail(const struct disk *d, int rc);
@@ -137,6 +161,26 @@ static inline struct label key_label(const struct disk *d, const MDB_val *key)
 		file_give_up(d, "a record has an invalid label");
 	memcpy(label.bytes, key->mv_data, label.length);
 	return label;
+}
+
+static inline bool file_seek(const struct disk *d, MDB_cursor *cursor, struct label label,
+			     MDB_val *value)
+{
+	MDB_val key = { label.length, label.bytes };
+
+	return found(d, mdb_cursor_get(cursor, &key, value, MDB_SET));
+}
+
+/* Moves the cursor, and sets @label to that of its record. */
+static inline bool file_move(const struct disk *d, MDB_cursor *cursor, MDB_cursor_op op,
+			     struct label *label, MDB_val *value)
+{
+	MDB_val key = { label->length, label->bytes };
+
+	if (!found(d, mdb_cursor_get(cursor, &key, value, op)))
+		return false;
+	*label = key_label(d, &key);
+	return true;
 }
 
 #endif /* KV_FILE_H */

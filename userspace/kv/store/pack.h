@@ -31,7 +31,7 @@ void disk_swap(struct disk *d, struct pack *p);
 void pack_close(struct pack *p);
 const char *pack_error(int failure);
 
-/* For disk.c. An environment is closed by the last of its users, in any thread. */
+/* For disk.c and commit.c. An environment is closed by the last of its users, in any thread. */
 int env_open(struct MDB_env **env, const char *path, bool writes);
 int env_open_again(struct MDB_env **env, struct MDB_env *earlier);
 /* After a commit has failed to write its root, LMDB begins no further transaction. */
