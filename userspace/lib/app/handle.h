@@ -3,6 +3,8 @@
 #ifndef PAXOSNL_HANDLE_H
 #define PAXOSNL_HANDLE_H
 
+#include <errno.h>
+#include <string.h>
 #include <sys/queue.h>
 
 #include "driver/reader.h"
@@ -145,17 +147,36 @@ enum paxosnl_status log_need_callback(struct paxosnl_log *log, paxosnl_done_cb d
 enum paxosnl_status log_may_use(struct paxosnl_log *log);
 enum paxosnl_status log_may_wait(struct paxosnl_log *log);
 enum paxosnl_status log_may_submit(struct paxosnl_log *log);
+uint64_t log_deadline(const struct paxosnl_log *log);
+
+static inline enum paxosnl_status log_check_topic(struct paxosnl_log *log, const char *topic)
+{
+	if (!topic || (*topic && strlen(topic) <= PAXOSNL_NAME_MAX))
+		return PAXOSNL_OK;
+	return log_fail(log, EINVAL, "invalid topic: expected 1 to 255 bytes");
+}
+
+/* loop.c */
+
 enum paxosnl_status log_subscribe(struct paxosnl_log *log);
 enum paxosnl_status log_watch_locks(struct paxosnl_log *log);
-void log_keep_failure(const struct paxosnl_receipt *receipt, void *log);
 void log_arm(struct paxosnl_log *log);
 int log_turn(struct paxosnl_log *log, uint64_t until);
-uint64_t log_deadline(const struct paxosnl_log *log);
+int log_choose_turn(struct paxosnl_log *log, uint64_t until, bool blocks);
+void log_close_fd(struct paxosnl_log *log);
+
+/* append.c */
+
+void log_keep_failure(const struct paxosnl_receipt *receipt, void *log);
 enum paxosnl_status log_make_room(struct paxosnl_log *log);
 void log_wait_init(struct log_wait *wait);
 void log_wait_cb(const struct paxosnl_receipt *receipt, void *wait);
 enum paxosnl_status log_finish(struct paxosnl_log *log, enum paxosnl_status status,
 			       struct log_wait *wait, struct paxosnl_receipt *receipt);
+
+/* application.c */
+
+bool log_step_application(struct paxosnl_log *log);
 
 /* admit.c */
 
