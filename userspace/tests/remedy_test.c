@@ -119,7 +119,8 @@ static void no_change_is_advised_that_cannot_take_effect(void)
 static void recovery_comes_second_and_with_its_condition(void)
 {
 	lose_quorum();
-	check(says(IS_VOTER_SILENT, "restore the quorum first: see"));
+	check(says(IS_NO_LEADER, "bring the silent voters back"));
+	check(says(IS_VOTER_SILENT, "restore the quorum first: boot the host"));
 	check(says(IS_VOTER_SILENT,
 		   "are destroyed, and never for a partition, use \"paxosctl group recover g\""));
 	h.stored = false;

@@ -33,7 +33,9 @@ static const struct {
 	const char *remedy;
 	const char *by_hand;
 } rows[] = {
-	{ IS_VOTER_SILENT, LAST_RESORT, "restore the quorum first: " REACH RECOVER,
+	{ IS_NO_LEADER, LAST_RESORT, "bring the silent voters back: an election needs a quorum" },
+	{ IS_VOTER_SILENT, LAST_RESORT,
+	  "restore the quorum first: boot the host of node %n, or " REACH RECOVER,
 	  "restore the quorum first: " REACH_BY_HAND RECOVER },
 	{ IS_VOTER_SILENT, NO_CHANGE, REACH STAYS, REACH_BY_HAND STAYS },
 	{ IS_FEW_VOTERS, NO_CHANGE, "start node %n, or finish the restore or the join there" },
