@@ -19,6 +19,8 @@ MAIN :=
 FIGURES :=
 JOIN :=
 LIST :=
+BASE :=
+MINUTES :=
 export COMMAND :=
 
 ifneq ($(and $(word 2,[$(CURDIR)]),$(filter-out help clean,$(or $(MAKECMDGOALS),all))),)
@@ -107,8 +109,16 @@ clean:
 	rm -rf build
 
 #:
-#: Before a commit; CONTRIBUTING.md says which tests a change needs
-#: ----------------------------------------------------------------
+#: Before a commit; see CONTRIBUTING.md
+#: ------------------------------------
+
+#: make check-changed
+#:                run the parts of check-all whose inputs your branch has changed, the cheapest
+#:                first; LIST=1 only prints that plan with its CPU times, MINUTES=N ends it after
+#:                so many, and BASE=COMMIT replaces the commit where the branch began
+.PHONY: check-changed
+check-changed:
+	@scripts/ticker scripts/check --changed
 
 #: make style     run checkpatch, kernel-doc, codespell, shellcheck, flake8, mypy, yamllint,
 #:                mandoc, doc-check and scripts/tidy
@@ -362,11 +372,13 @@ lin:
 repeat:
 	@$(call ktap,tests/repeat/run $(value T))
 
-#: make ci        test how .ci/run chooses and counts its tests, what check-all records, the time
-#:                limit of a machine, and how the tables of the benchmark are written
+#: make ci        test how .ci/run chooses and counts its tests, what check-all records, the plans
+#:                of check-changed, the time limit of a machine, and how the tables of the benchmark
+#:                are written
 .PHONY: ci
 ci:
-	@$(call ktap,{ tests/ci/run && tests/ci/record && tests/ci/limit && tests/ci/tables; })
+	@$(call ktap,{ tests/ci/run && tests/ci/record && tests/ci/plans && tests/ci/limit && \
+		tests/ci/tables; })
 
 #:
 #: Long runs

@@ -2,9 +2,10 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154	# lib.sh and the callers share their variables
 #
-# The record of "make check-all". A run is a part, a run of a cluster test, or a mutant. Its key is
-# a hash of its inputs. The record has a file for each key that has passed: a line with the number
-# of passes and the CPU seconds, and then the output. An empty key is never found and never saved.
+# The record of "make check-all" and "make check-changed". A run is a part, a run of a cluster test,
+# or a mutant. Its key is a hash of its inputs. The record has a file for each key that has passed:
+# a line with the number of passes and the CPU seconds, and then the output. An empty key is never
+# found and never saved.
 #
 # Only scripts/check turns the record on, by naming a file in RUN_LIST. That file gets a line for
 # each run: "fresh" or "recorded", its passes, its CPU seconds, and its name.
@@ -19,24 +20,45 @@ key_of() {
 		sha256sum <<<"$text" | cut -c 1-64
 }
 
-# over_files DIR EXCLUDE COMMAND...: pass it each file whose name does not match the regex EXCLUDE
+# over_files DIR INPUTS COMMAND...: pass it each file. If the regex INPUTS is not empty, DIR is a
+# source tree, and only the sources that match count.
 over_files() (
 	local made=(-name __pycache__ -o -name .pytest_cache)
 
-	[ "$1" != "$top" ] || made+=(-o -path ./.git -o -path ./build)
+	[ -z "$2" ] || made+=(-o -path ./.git -o -path ./build)
 	cd "$1" && find . \( "${made[@]}" \) -prune -o -xtype f -printf '%P\0' |
-		grep -zvE "${2:-^$}" | LC_ALL=C sort -z | xargs -0 "${@:3}" --
+		grep -zE "$2" | LC_ALL=C sort -z | xargs -0r "${@:3}" --
 )
 
-# describe_files DIR [EXCLUDE]
+# describe_files DIR [INPUTS]
 describe_files() {
-	over_files "$1" "${2:-}" stat -c '%a %n' && over_files "$1" "${2:-}" sha256sum
+	over_files "$1" "${2:-}" stat -Lc '%a %n' && over_files "$1" "${2:-}" sha256sum
 }
 
-# change_times DIR [EXCLUDE]: if these differ after a run, its key may not describe what it tested
+# change_times DIR [INPUTS]: if these differ after a run, its key may not describe what it tested
 change_times() {
-	over_files "$1" "${2:-}" stat -c '%y %n' && stat -c %y /var/lib/dpkg/status
+	over_files "$1" "${2:-}" stat -Lc '%y %n' && stat -c %y /var/lib/dpkg/status
 }
+
+# copy_inputs DIR INPUTS: let DIR be a tree that has only these files. An unchanged file keeps its
+# time, so builds are incremental. A changed one gets the present time, so make cannot overlook it.
+copy_inputs() (
+	local name='s/^[^ ]+ +//' objects
+
+	set -o pipefail
+	mkdir -p "$1" || exit
+	# An old build could make up for a file that is no longer an input.
+	if over_files "$1" . ls -d | grep -vxFf <(over_files "$top" "$2" ls -d) >/dev/null; then
+		rm -rf "$1/build" "$1" && mkdir "$1" || exit
+	fi
+	cd "$top" && describe_files . "$2" | { grep -vxFf <(describe_files "$1" .) || :; } |
+		sed -E "$name" | sort -u |
+		xargs -rd '\n' cp -L --parents --preserve=mode --remove-destination -t "$1" || exit
+	# Tests build releases from their commits. Git has no branch here, so it shows no more.
+	objects=$(git rev-parse --path-format=absolute --git-path objects 2>/dev/null) || exit 0
+	mkdir -p "$1"/.git/{objects/info,refs} && echo 'ref: refs/heads/none' >"$1/.git/HEAD" &&
+		echo "$objects" >"$1/.git/objects/info/alternates"
+)
 
 # Each variable that the tests mention counts as a setting, so that a new one cannot be forgotten.
 describe_settings() {
@@ -48,7 +70,7 @@ describe_settings() {
 	} | LC_ALL=C sort -u); do
 		case $name in
 		_ | PWD | OLDPWD | SHLVL | TERM | PATH | MAKEFLAGS | MAKELEVEL | CCACHE_*) ;;
-		JOBS | PARTS | RECORD | RUN_LIST) ;;
+		BASE | JOBS | LIST | MINUTES | PARTS | RECORD | RUN_LIST) ;;
 		*) echo "$name=${!name@Q}" ;;
 		esac
 	done
@@ -81,10 +103,9 @@ describe_rights() {
 	done
 }
 
-# describe_all NAME [EXCLUDE]: the inputs of a run that may read the whole tree and use each tool
-describe_all() {
-	echo "$1" && describe_files "$top" "${2:-}" && describe_settings && describe_tools &&
-		describe_rights
+# describe_host: all that a run depends on, except for the files of the tree
+describe_host() {
+	describe_settings && describe_tools && describe_rights
 }
 
 # timed FILE COMMAND...: run it in a subshell with its output in FILE, and set $cpu to its seconds
@@ -96,13 +117,15 @@ timed() {
 	return $rc
 }
 
+# is_recorded KEY
+is_recorded() {
+	[[ -n $1 && -s $records/$1 && $(head -n 1 "$records/$1") =~ ^[0-9]+\ [0-9]+$ ]]
+}
+
 # record_replay KEY NAME: print the output of that run; fails if the record lacks it
 record_replay() {
-	local costs
-
-	[[ -n $1 && -s $records/$1 ]] && read -r costs <"$records/$1" &&
-		[[ $costs =~ ^[0-9]+\ [0-9]+$ ]] || return
-	tail -n +2 "$records/$1" && echo "recorded $costs $2" >>"$RUN_LIST"
+	is_recorded "$1" && tail -n +2 "$records/$1" &&
+		echo "recorded $(head -n 1 "$records/$1") $2" >>"$RUN_LIST"
 }
 
 # record_run KEY NAME PASSED FAILED CPU FILE: list a fresh run, and save it if it has passed
