@@ -229,8 +229,13 @@ void history_restart(struct sim *sim, struct sim_node *node)
 	w->trim = node->core.log.trim;
 	w->told = node->core.log.prefix;
 	w->highest = node->core.highest_seen;
-	if (w->group)
+	if (w->group) {
+		struct promise *p = &w->group->promise[node->id - 1];
+
 		w->group->bound[node->id - 1] = node->core.highest_promised;
+		/* If the last promise was not durable, the node may repeat the one before. */
+		p->made = min(p->made, node->core.promise.ballot);
+	}
 	/*
 	 * Look at all groups, because w->group is NULL if the node crashed before its journal had
 	 * stored the identity.
