@@ -235,6 +235,8 @@ static void values_after_a_gap_take_a_bounded_share(struct kunit *test)
 	u32 i;
 
 	c->node[1]->unlimited = true;
+	/* The sender's own admission control would stay below the leader's bound. */
+	cluster_core(c, 2)->submissions.admission.budget = CLUSTER_LOG;
 	c->cut[0] = paxos_node_bit(2);
 	watch(c, 1, PAXOS_WIRE_SUBMIT, 1);
 	for (i = 0; i < 24; i++) {
