@@ -178,11 +178,30 @@ static void end_scrub(struct scrub_result result)
 	follow_verdict(&v);
 }
 
+static enum paxosnl_scrub_result result_of_last(void)
+{
+	if (scrub_finds_damage())
+		return PAXOSNL_SCRUB_DAMAGED;
+	if (server.is_outvoted || told.differing)
+		return PAXOSNL_SCRUB_DIFFERS;
+	return last.has_passed ? PAXOSNL_SCRUB_INTACT : PAXOSNL_SCRUB_SKIPPED;
+}
+
+static void report_last(void)
+{
+	last.is_unreported = false;
+	plan.served = last.request;
+	plan.result = result_of_last();
+	is_unverified &= !last.has_store;
+}
+
 static void begin_scrub(void)
 {
 	struct store *s = server.store;
 	struct frozen *f;
 
+	if (last.is_unreported && audit.has_ended_wait)
+		report_last();
 	last.has_store = server.is_current || files_position().instance;
 	/* LMDB reuses no page during a scrub, so the file may grow. */
 	f = last.has_store && !room_shortage() && !is_rewriting() ? store_freeze(s) : NULL;
@@ -255,24 +274,11 @@ static void pace_scrubber(void)
 		scrubber_cancel();
 }
 
-static enum paxosnl_scrub_result result_of_last(void)
-{
-	if (scrub_finds_damage())
-		return PAXOSNL_SCRUB_DAMAGED;
-	if (server.is_outvoted || told.differing)
-		return PAXOSNL_SCRUB_DIFFERS;
-	return last.has_passed ? PAXOSNL_SCRUB_INTACT : PAXOSNL_SCRUB_SKIPPED;
-}
-
 /* No command waits for a request that is older than the server. */
 static void exchange_plan(const struct audit_view *v)
 {
-	if (last.is_unreported && (is_damaged() || audit_is_settled(&audit, v))) {
-		last.is_unreported = false;
-		plan.served = last.request;
-		plan.result = result_of_last();
-		is_unverified &= !last.has_store;
-	}
+	if (last.is_unreported && (is_damaged() || audit_is_settled(&audit, v)))
+		report_last();
 	plan.size = sizeof(plan);
 	plan.total = audit.is_scrubbing || last.is_unreported ? last.total : 0;
 	plan.done = audit.is_scrubbing ? MIN(scrubber_progress(), plan.total - 1) : plan.total;

@@ -173,8 +173,13 @@ static struct round *add_round(struct audit *a, const struct audit_view *v, uint
 	return oldest;
 }
 
+/*
+ * Another server may give up on a silent one sooner than this one. If its next round did not end
+ * the wait here too, no scrub would ever be settled.
+ */
 static enum audit_action begin_scrub(struct audit *a, const struct audit_view *v, struct round *r)
 {
+	a->has_ended_wait = audit_is_settled(a, v) || v->now >= a->joined->began_at + PATIENCE;
 	a->joined = r;
 	a->is_scrubbing = true;
 	a->scrub_began_at = v->now;

@@ -23,6 +23,7 @@ struct host {
 	struct scrub_result frozen;
 	uint8_t value[AUDIT_SIZE];	/* waits for the log, if its first byte is not 0 */
 	unsigned int scrubs, rebuilds, rewrites;
+	unsigned int ended_waits;
 };
 
 static struct {
@@ -85,6 +86,7 @@ static void act(struct host *h, enum audit_action action)
 		h->scrub_ends = world.now + h->scrub_time;
 		h->frozen = (struct scrub_result){ h->finds, h->digest };
 		h->scrubs++;
+		h->ended_waits += h->audit.has_ended_wait;
 	} else if (action == AUDIT_REBUILD) {
 		check(h->knows_damage && !h->scrub_ends);
 		h->rebuild_ends = world.now + 20 * SECOND;
@@ -220,6 +222,28 @@ static void e20_a_request_during_a_scrub_gets_another(void)
 	request(&h[1]);
 	pass(MINUTE);
 	check(h[1].scrubs == 2);
+}
+
+/* Host 2 would wait longer for host 3 than host 1 does. */
+static void e20_the_next_round_ends_the_wait_for_a_silent_server(void)
+{
+	struct host *h = begin(3, SECOND);
+
+	h[2].scrub_time = 2 * SECOND;
+	h[3].is_up = false;
+	pass(MINUTE);
+	check(h[2].scrubs >= 5 && h[2].ended_waits == h[2].scrubs);
+}
+
+static void e20_an_early_round_does_not_settle_a_comparison(void)
+{
+	struct host *h = begin(3, HOUR);
+
+	h[3].scrub_time = 4 * SECOND;
+	pass(2 * SECOND);
+	start(&h[1], false);
+	pass(SECOND);
+	check(h[2].scrubs == 2 && !h[2].audit.has_ended_wait);
 }
 
 static void e20_a_server_without_a_quorum_scrubs_and_compares_later(void)
@@ -533,6 +557,8 @@ int main(void)
 	run(e20_a_day_has_one_scrub_at_the_start_and_one_each_hour);
 	run(e20_a_server_without_an_interval_scrubs_only_on_demand);
 	run(e20_a_request_during_a_scrub_gets_another);
+	run(e20_the_next_round_ends_the_wait_for_a_silent_server);
+	run(e20_an_early_round_does_not_settle_a_comparison);
 	run(e20_a_server_without_a_quorum_scrubs_and_compares_later);
 	run(e20_damaged_servers_rebuild_one_at_a_time);
 	run(e20_the_claim_of_a_dead_server_ends);
