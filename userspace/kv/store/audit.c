@@ -173,13 +173,21 @@ static struct round *add_round(struct audit *a, const struct audit_view *v, uint
 	return oldest;
 }
 
+static uint64_t time_for_results(const struct audit *a)
+{
+	return PATIENCE + MAX(SLOWER * a->scrub_time, 2 * a->slowest);
+}
+
 /*
- * Another server may give up on a silent one sooner than this one. If its next round did not end
- * the wait here too, no scrub would ever be settled.
+ * Another server may give up on a silent one sooner than this one, and begin the next round. If
+ * each round started the wait anew, no scrub would ever be settled.
  */
 static enum audit_action begin_scrub(struct audit *a, const struct audit_view *v, struct round *r)
 {
-	a->has_ended_wait = audit_is_settled(a, v) || v->now >= a->joined->began_at + PATIENCE;
+	a->has_ended_wait = audit_is_settled(a, v) ||
+			    v->now >= a->waits_since + time_for_results(a);
+	if (a->has_ended_wait)
+		a->waits_since = v->now;
 	a->joined = r;
 	a->is_scrubbing = true;
 	a->scrub_began_at = v->now;
@@ -307,11 +315,6 @@ enum audit_action audit_end_scrub(struct audit *a, const struct audit_view *v,
 	else
 		a->pause /= 2;
 	return result.outcome == SCRUB_CACHED ? AUDIT_REWRITE : AUDIT_NOTHING;
-}
-
-static uint64_t time_for_results(const struct audit *a)
-{
-	return PATIENCE + MAX(SLOWER * a->scrub_time, 2 * a->slowest);
 }
 
 static bool is_complete(const struct audit *a, const struct audit_view *v, const struct round *r)

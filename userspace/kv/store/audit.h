@@ -50,6 +50,7 @@ struct audit {
 	struct round *joined;	/* of the last scrub, NULL = none */
 	bool is_scrubbing;
 	bool has_ended_wait;	/* the start of the last scrub has settled the one before */
+	uint64_t waits_since;	/* the start of the first scrub since one was settled */
 	uint64_t scrub_began_at, scrub_time;
 	uint64_t slowest;	/* time from an ASK to its TELL, which decays */
 	uint64_t active_at;	/* the last ASK, TELL or scrub */

@@ -232,15 +232,16 @@ static void e20_the_next_round_ends_the_wait_for_a_silent_server(void)
 	h[2].scrub_time = 2 * SECOND;
 	h[3].is_up = false;
 	pass(MINUTE);
-	check(h[2].scrubs >= 5 && h[2].ended_waits == h[2].scrubs);
+	check(h[2].scrubs >= 5 && 2 * h[2].ended_waits >= h[2].scrubs);
 }
 
 static void e20_an_early_round_does_not_settle_a_comparison(void)
 {
 	struct host *h = begin(3, HOUR);
 
-	h[3].scrub_time = 4 * SECOND;
-	pass(2 * SECOND);
+	h[2].scrub_time = 6 * SECOND;
+	h[3].scrub_time = 10 * SECOND;
+	pass(7 * SECOND);
 	start(&h[1], false);
 	pass(SECOND);
 	check(h[2].scrubs == 2 && !h[2].audit.has_ended_wait);
