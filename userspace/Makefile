@@ -129,8 +129,9 @@ node_flags := $(filter-out $(warnings) -I$(here)lib -Werror=format% -O%,$(flags)
 	-I$(top)/kmod -I$(top)/kmod/core
 
 # An empty file stands for each header that only the kernel has.
-$(build)/obj/nodes/empty: $(wildcard $(addprefix $(top)/kmod/,*.[ch] [!c]*/*.[ch] control/* crypto/*))
-	@sed -n 's,^#include <\(.*\)>,$@/\1,p' $^ | sort -u | \
+$(build)/obj/nodes/empty/made: \
+		$(wildcard $(addprefix $(top)/kmod/,*.[ch] [!c]*/*.[ch] control/* crypto/*))
+	@sed -n 's,^#include <\(.*\)>,$(@D)/\1,p' $^ | sort -u | \
 		grep -v 'linux/\(paxos.*\|types\|netlink\|errno\)\.h' | \
 		while read -r name; do mkdir -p "$${name%/*}" && : >>"$$name" || exit; done
 	@touch $@
@@ -139,7 +140,7 @@ $(build)/obj/nodes/kmod/core/%.o: $(top)/kmod/core/%.c
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(node_flags) -c -o $@ $<
 
-$(build)/obj/nodes/%.o: $(top)/%.c $(top)/VERSION | $(build)/obj/nodes/empty
+$(build)/obj/nodes/%.o: $(top)/%.c $(top)/VERSION | $(build)/obj/nodes/empty/made
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(node_flags) -Wall -Wno-unused -Wno-format -Wno-uninitialized -Wno-pointer-sign \
 		-Wno-maybe-uninitialized -I$(build)/obj/nodes/empty \
