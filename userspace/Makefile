@@ -328,7 +328,8 @@ ifeq ($(personal),)
 	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
 endif
 
-include $(here)kv/build.mk
+# The copy of a test part lacks paxos-kv unless that is an input; see tests/parts.
+-include $(here)kv/build.mk
 
 .PHONY: clean
 clean:
