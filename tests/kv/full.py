@@ -43,6 +43,12 @@ def leave(server: Server, free: float) -> None:
     resize(server, shutil.disk_usage(server.data).used + free)
 
 
+def defragment(server: Server) -> None:
+    """The scrub that follows a start may keep the old file open, and its room in use."""
+    server.call("Defragment")
+    wait_for(lambda: shutil.disk_usage(server.data).used <= size(server))
+
+
 def count(server: Server) -> int:
     return ask(server, "Range", count_only=True, **PREFIX).get("count", 0)
 
@@ -54,7 +60,7 @@ def deletion_in_parts_fits_also_at_a_server_that_gets_all_at_once() -> None:
         put(group[1], numbers, value=bytes(50))
         for server in group.servers:
             flush(server)
-            server.call("Defragment")
+            defragment(server)
             leave(server, size(server) / 9)
         group[2].stop()
         for first in range(0, 24_000, 2000):
@@ -98,7 +104,7 @@ def deletion_and_compaction_end_a_lack() -> None:
         server = group[1]
         fill(server, 20_000, 100)
         flush(server)
-        server.call("Defragment")
+        defragment(server)
         leave(server, MIB // 4)
         server.call("DeleteRange", **PREFIX)
         await_full(server)
