@@ -8,7 +8,7 @@
 
 #define SPAN	(4 * (u32)PAXOS_SLOTS_PER_PAGE)
 
-static const u8 identity[PAXOS_ID_BYTES] = "an identity here";
+static const u8 identity[PAXOS_ID_BYTES] __nonstring = "an identity here";
 
 struct bed {
 	struct paxos_pool pool;
@@ -301,7 +301,7 @@ KUNIT_ARRAY_PARAM_DESC(changes, changes, desc);
 static void hash_depends_on_each_part_of_an_id(struct kunit *test)
 {
 	const struct change *param = test->param_value;
-	u8 other[PAXOS_ID_BYTES] = "another identity";
+	u8 other[PAXOS_ID_BYTES] __nonstring = "another identity";
 	struct bed *bed = test->priv;
 	u64 hash;
 

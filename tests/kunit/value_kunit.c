@@ -9,7 +9,7 @@
 #include "types/digest.h"
 #include "types/lanes.h"
 
-static const u8 identity[PAXOS_ID_BYTES] = "an identity here";
+static const u8 identity[PAXOS_ID_BYTES] __nonstring = "an identity here";
 
 struct size_of_value {
 	u32 length;

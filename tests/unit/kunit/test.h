@@ -17,6 +17,7 @@
 #define GFP_KERNEL		0
 
 #define __printf(a, b)		__attribute__((__format__(__printf__, a, b)))
+#define __nonstring		__attribute__((__nonstring__))
 
 typedef int gfp_t;
 
