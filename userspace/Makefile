@@ -66,7 +66,8 @@ warnings := -Wall -Wextra -Wconversion -Wmissing-prototypes \
 	    -Wstrict-prototypes -Wno-missing-field-initializers $(werror)
 sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all \
 	      -fno-omit-frame-pointer
-flags_with = -std=gnu11 -D_GNU_SOURCE $(1) $(CPPFLAGS) $(CFLAGS) \
+# gnu2x is C23, under the name that GCC before 14 knows too.
+flags_with = -std=gnu2x -D_GNU_SOURCE $(1) $(CPPFLAGS) $(CFLAGS) \
 	 $(if $(SANITIZE),$(sanitizers)) -MMD -MP \
 	 -I$(here)lib -I$(top)/uapi
 flags := $(call flags_with,$(warnings))

@@ -22,7 +22,7 @@ twin := $(patsubst %.c,%.o,$(wildcard twin/*.c)) port.o \
 	$(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c))
 
 CPPFLAGS := -I$(CORE) -I$(UAPI) -I$(top)/userspace/lib -Iload -D_GNU_SOURCE
-CFLAGS := -std=gnu11 -g -O2 -Wall -Wextra -Werror
+CFLAGS := -std=gnu2x -g -O2 -Wall -Wextra -Werror
 
 programs := floor-run load twin idle catchup app level raft-server tcp-sink busy pause
 

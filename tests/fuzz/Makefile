@@ -17,7 +17,7 @@ fuzzers := decode cluster journal proposer netlink args config backup socket kv 
 libs := libsodium libb2
 CPPFLAGS := -I$(CORE) -I$(LIB) -I$(CTL) -I$(top)/uapi -I. -D_GNU_SOURCE -DPAXOS_TEST \
 	-DPAXOS_VERSION='"fuzzed"'
-CFLAGS := -std=gnu11 -g -O2 -Wall -Wextra -Werror -Wno-missing-field-initializers \
+CFLAGS := -std=gnu2x -g -O2 -Wall -Wextra -Werror -Wno-missing-field-initializers \
 	-fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer \
 	$(if $(COVERAGE),-fprofile-instr-generate -fcoverage-mapping) \
 	$(shell pkg-config --cflags $(libs) libmnl jansson)
@@ -114,6 +114,6 @@ $(fuzzers:%=$(O)/%): $(O)/%: $$($$*) $(headers) Makefile
 # The simulator links this file, see record.c.
 $(O)/record.o: record.c $(headers) Makefile
 	@mkdir -p $(@D)
-	gcc $(CPPFLAGS) -std=gnu11 -O1 -Wall -Wextra -Werror -c -o $@ $<
+	gcc $(CPPFLAGS) -std=gnu2x -O1 -Wall -Wextra -Werror -c -o $@ $<
 
 .PHONY: all

@@ -10,7 +10,7 @@ lib := history.c text.c search.c memo.c model.c \
 	register.c counter.c lock.c log.c once.c
 test := lin_test.c random.c brute.c
 hdr := $(wildcard *.h)
-flags := -std=gnu11 -g -Wall -Wextra -Werror
+flags := -std=gnu2x -g -Wall -Wextra -Werror
 checked := -O1 -fsanitize=address,undefined -fno-sanitize-recover=all
 
 all: $(O)/lin $(O)/lin-test $(O)/lin-test-checked

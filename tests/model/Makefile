@@ -17,7 +17,7 @@ objects := $(patsubst $(CORE)/%.c,$(O)/core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*
 	$(O)/lib/logic/proposer.o $(O)/lib/logic/rule.o $(O)/port.o $(own:%.c=$(O)/%.o)
 hdr := Makefile $(wildcard *.h $(top)/uapi/linux/*.h \
 	$(foreach dir,$(CORE) $(LIB),$(dir)/*.h $(dir)/*/*.h))
-flags := -std=gnu11 -g $(OPTIMIZE) $(WARNINGS) \
+flags := -std=gnu2x -g $(OPTIMIZE) $(WARNINGS) \
 	$(addprefix -I,$(abspath $(CORE) $(top)/uapi $(LIB) .)) -DPAXOS_TEST
 libs := -lsodium -lb2
 

@@ -7,7 +7,7 @@ lib := $(top)/userspace/lib
 ctl := $(top)/userspace/paxosctl
 out := $(top)/build/planted
 CFLAGS := -Wall -Wextra -Wno-missing-field-initializers -Werror
-flags := -std=gnu11 -g -O2 -flto -flto-partition=one -I$(lib) -I$(ctl) -I$(top)/uapi
+flags := -std=gnu2x -g -O2 -flto -flto-partition=one -I$(lib) -I$(ctl) -I$(top)/uapi
 
 model := $(filter-out main.c planted.c,$(wildcard *.c))
 judges := $(lib)/maintenance/application.c \

@@ -11,7 +11,7 @@ programs := $(patsubst %.c,$(O)/%,$(notdir $(wildcard programs/*.c $(top)/exampl
 programs := $(filter-out %/enter %/reach %/slow-source,$(programs))
 
 CPPFLAGS := -D_GNU_SOURCE -I$(top)/uapi -I$(top)/userspace/lib
-CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Werror
+CFLAGS := -std=gnu2x -O2 -Wall -Wextra -Werror
 
 .PHONY: all
 all: $(programs) $(O)/enter $(O)/flushing-shared $(O)/reach.so $(O)/slow-source.so

@@ -16,7 +16,7 @@ objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)
 	lib/netlink/name.o port/port.o port/cipher.o $(own:%.c=sim/%.o) $(judge)
 
 CPPFLAGS := -I$(CORE) -I$(top)/uapi -I$(LIB) -I. -DPAXOS_TEST
-CFLAGS := -std=gnu11 -g -Wall -Wextra -Werror
+CFLAGS := -std=gnu2x -g -Wall -Wextra -Werror
 LDLIBS := -lsodium -lb2 -lm
 QUICK := -O2
 CHECKED := -O1 -fsanitize=address,undefined -fno-sanitize-recover=all

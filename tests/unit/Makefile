@@ -19,7 +19,7 @@ objects := $(patsubst $(top)/%.c,$(O)/%.o,$(core) $(suites) $(top)/userspace/por
 
 CPPFLAGS := -I. -I$(top)/kmod -I$(top)/kmod/core -I$(top)/uapi -D_GNU_SOURCE -DPAXOS_TEST \
 	$(shell pkg-config --cflags $(libs))
-CFLAGS := -std=gnu11 -g -O1 -Wall -Wextra -Wconversion -Werror \
+CFLAGS := -std=gnu2x -g -O1 -Wall -Wextra -Wconversion -Werror \
 	-fsanitize=address,undefined -fno-sanitize-recover=all \
 	-fno-omit-frame-pointer -fmacro-prefix-map=$(top)/=
 LDLIBS := $(shell pkg-config --libs $(libs))
