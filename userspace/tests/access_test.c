@@ -49,7 +49,7 @@
 /* @start counts the starts of the group, 0 = it is stopped. */
 static struct kernel {
 	uint32_t start;
-	uint8_t identity[16];
+	uint8_t identity[16] __attribute__((nonstring));
 	uint64_t prefix, trim, locked, closed;
 	struct {
 		struct paxos_channel_entry head;
