@@ -66,8 +66,12 @@ warnings := -Wall -Wextra -Wconversion -Wmissing-prototypes \
 	    -Wstrict-prototypes -Wno-missing-field-initializers $(werror)
 sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all \
 	      -fno-omit-frame-pointer
+# Since GCC 15, { 0 } clears only the first member of a union. protobuf-c's generated code expects
+# that it clears all of them, and would free an uninitialized pointer.
+zero_unions := $(shell $(CC) -fzero-init-padding-bits=unions -fsyntax-only -x c /dev/null \
+	2>/dev/null && echo -fzero-init-padding-bits=unions)
 # gnu2x is C23, under the name that GCC before 14 knows too.
-flags_with = -std=gnu2x -D_GNU_SOURCE $(1) $(CPPFLAGS) $(CFLAGS) \
+flags_with = -std=gnu2x $(zero_unions) -D_GNU_SOURCE $(1) $(CPPFLAGS) $(CFLAGS) \
 	 $(if $(SANITIZE),$(sanitizers)) -MMD -MP \
 	 -I$(here)lib -I$(top)/uapi
 flags := $(call flags_with,$(warnings))
