@@ -28,9 +28,9 @@ all: $(build)/paxos-kv
 tests: $(build)/kv_test $(build)/kv_audit_test $(build)/kv_damage_test
 install: install-kv
 
-$(kv_generated)/made: $(here)kv/api.proto $(here)kv/log.proto
+$(kv_generated)/made: $(here)kv/api.proto $(here)kv/log.proto $(here)Makefile
 	@mkdir -p $(@D)
-	$(call say,GEN)$(PROTOC_C) --proto_path=$(here)kv --c_out=$(@D) $^
+	$(call say,GEN)$(PROTOC_C) --proto_path=$(here)kv --c_out=$(@D) $(filter %.proto,$^)
 	@touch $@
 
 $(kv_generated)/api.pb-c.o $(kv_generated)/log.pb-c.o: $(kv_generated)/made
