@@ -240,6 +240,27 @@ static void leader_leaves_room_for_values_of_members(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.next, 3 * CLUSTER_WINDOW / 4 + 2);
 }
 
+/* Members that refill the window as fast as it empties must not starve the leader's programs. */
+static void leader_keeps_a_quarter_of_the_window(struct kunit *test)
+{
+	const u32 quarter = CLUSTER_WINDOW / 4;
+	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_value *theirs[CLUSTER_WINDOW], *own[CLUSTER_WINDOW];
+	struct paxos_grant *g = &cluster_core(c, 1)->grant;
+
+	cluster_lead(c, 1);
+	cluster_pass(c, 1);
+	cluster_values(c, 2, theirs, 3 * quarter, 10);
+	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPTED);
+	KUNIT_EXPECT_EQ(test, cluster_submit(c, 2, OWNER, theirs, 3 * quarter), 0);
+	cluster_settle(c);
+	KUNIT_ASSERT_EQ(test, g->next, 3 * quarter + 1);
+	g->backpressure_at = c->now;
+	cluster_values(c, 1, own, quarter, 20);
+	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, own, quarter), 0);
+	KUNIT_EXPECT_EQ(test, g->next, CLUSTER_WINDOW + 1);
+}
+
 static void invalid_submission_is_refused(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 3);
@@ -1066,6 +1087,7 @@ static struct kunit_case submission_cases[] = {
 	KUNIT_CASE(values_are_sent_again_to_the_next_leader),
 	KUNIT_CASE(values_wait_while_the_leader_is_full),
 	KUNIT_CASE(leader_leaves_room_for_values_of_members),
+	KUNIT_CASE(leader_keeps_a_quarter_of_the_window),
 	KUNIT_CASE(invalid_submission_is_refused),
 	KUNIT_CASE(fragment_of_another_value_is_refused),
 	KUNIT_CASE(values_of_an_ended_owner_are_dropped),
