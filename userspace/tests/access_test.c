@@ -49,7 +49,7 @@
 /* @start counts the starts of the group, 0 = it is stopped. */
 static struct kernel {
 	uint32_t start;
-	uint8_t identity[16] __attribute__((nonstring));
+	uint8_t identity[16];
 	uint64_t prefix, trim, locked, closed;
 	struct {
 		struct paxos_channel_entry head;
@@ -365,7 +365,8 @@ static void clean(void)
 static void begin(void)
 {
 	clean();
-	*kernel = (struct kernel){ .start = 1, .identity = IDENTITY };
+	*kernel = (struct kernel){ .start = 1 };
+	memcpy(kernel->identity, IDENTITY, sizeof(kernel->identity));
 	place = CONTAINER;
 	ballast = 0;
 	saves = 0;

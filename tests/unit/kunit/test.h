@@ -17,7 +17,12 @@
 #define GFP_KERNEL		0
 
 #define __printf(a, b)		__attribute__((__format__(__printf__, a, b)))
+
+#if __has_attribute(__nonstring__)
 #define __nonstring		__attribute__((__nonstring__))
+#else
+#define __nonstring
+#endif
 
 typedef int gfp_t;
 
