@@ -245,7 +245,7 @@ static void leader_keeps_a_quarter_of_the_window(struct kunit *test)
 {
 	const u32 quarter = CLUSTER_WINDOW / 4;
 	struct cluster *c = cluster_new_group(test, 3);
-	struct paxos_value *theirs[CLUSTER_WINDOW], *own[CLUSTER_WINDOW];
+	struct paxos_value *theirs[3 * CLUSTER_WINDOW / 4], *own[CLUSTER_WINDOW / 4];
 	struct paxos_grant *g = &cluster_core(c, 1)->grant;
 
 	cluster_lead(c, 1);
