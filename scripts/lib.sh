@@ -24,8 +24,8 @@ export WERROR=${WERROR:-1}
 # run only on the first kernel. Tests whose result depends on the kernel also run on the others.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
 
-# The commits of the releases 0.1 to 0.7, whose programs must keep working.
-releases=(193a4f17 3a49ef62 6b579ba0 5b8be5ee ce994677 a43313fb 6dd4abf3)
+# The commits of the releases 0.1 to 0.8, whose programs must keep working.
+releases=(193a4f17 3a49ef62 6b579ba0 5b8be5ee ce994677 a43313fb 6dd4abf3 ebf9b7c2)
 
 results=0
 
