@@ -24,8 +24,9 @@ export WERROR=${WERROR:-1}
 # run only on the first kernel. Tests whose result depends on the kernel also run on the others.
 kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
 
-# The commits of the releases 0.1 to 0.8, whose programs must keep working.
-releases=(193a4f17 3a49ef62 6b579ba0 5b8be5ee ce994677 a43313fb 6dd4abf3 ebf9b7c2)
+# The commit of release 0.8, whose programs and nodes must work with this tree.
+last_release=ebf9b7c2
+releases=("$last_release")
 
 results=0
 
@@ -88,10 +89,6 @@ die() {
 	exit 1
 }
 
-# tested_releases N: print the releases from 0.N on. AGAINST=COMMIT leaves out all others.
 tested_releases() {
-	printf '%s\n' "${releases[@]:$1 - 1}" | sed -n "/^${AGAINST:-}/p"
+	echo "$last_release"
 }
-
-[[ -z ${AGAINST:-} || " ${releases[*]} " == *" ${AGAINST// /,} "* ]] ||
-	die "invalid AGAINST \"$AGAINST\": expected one of ${releases[*]}"

@@ -90,7 +90,7 @@ describe_tools() {
 		xargs stat -Lc '%n %s %Y'
 }
 
-# Tests skip cases if the user lacks a right, or the clone lacks a release.
+# Tests skip cases if the user lacks a right, or the clone lacks the last release.
 describe_rights() {
 	local name
 
@@ -98,9 +98,7 @@ describe_rights() {
 	for name in /dev/{kvm,net/tun}; do
 		[ ! -w "$name" ] || echo "$name"
 	done
-	for name in "${releases[@]}"; do
-		! git -C "$top" cat-file -e "$name" 2>/dev/null || echo "$name"
-	done
+	! git -C "$top" cat-file -e "$last_release" 2>/dev/null || echo "$last_release"
 }
 
 # describe_host: all that a run depends on, except for the files of the tree

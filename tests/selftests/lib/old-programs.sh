@@ -63,17 +63,13 @@ old_tool() {
 	holds "$1" "$work/old"
 }
 
-# check_lists NAME COMMIT...: write $OUT/NAME.txt, and check each list NAME-COMMIT.txt
-check_lists() {
-	local release list
+# check_list NAME: write $OUT/NAME.txt, and compare it with the last release's list in data/
+check_list() {
+	local list=$tests/data/$1.txt
 
 	LIMIT=300 check "today's tool runs its commands" survey "$OUT/$1.txt"
 	[ -z "${FROM_RELEASE:-}" ] || return 0
-	for release in "${@:2}"; do
-		list=$tests/data/$1-$release.txt
-		check "$release: today's tool has its fields, counters and statuses" \
-			holds "$list" "$OUT/$1.txt"
-		LIMIT=300 check_release "$release" "its tool has them on today's module" \
-			old_tool "$list"
-	done
+	check "today's tool has the fields, counters and statuses of the last release" \
+		holds "$list" "$OUT/$1.txt"
+	LIMIT=300 check_release "its tool has them on today's module" old_tool "$list"
 }

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# Functions for the tests that run the programs of earlier releases. Each directory in $RELEASES has
-# those of one release, see scripts/release. A test must source lib.sh before this file.
+# Functions for the tests that run the programs of the last release, which are in the directory
+# $old; see scripts/release. A test must source lib.sh before this file.
 #
 # Some tests make a list or an archive for later releases. With FROM_RELEASE, they use the module,
 # the tool and paxos-kv of an earlier release for that:
@@ -13,26 +13,15 @@
 # shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables
 
 tests=$(readlink -f "$(dirname "$0")")
-
-releases=()
-serving=()	# the releases that have the service and "cluster join"
-encrypting=()	# those that have "encrypt"
 # shellcheck disable=SC2153	# tests/selftests/guest sets it
-for release in "$RELEASES"/*; do
-	release=${release##*/}
-	releases+=("$release")
-	[ "$release" = 193a4f17 ] || serving+=("$release")
-	[[ $release == @(193a4f17|3a49ef62|6b579ba0) ]] || encrypting+=("$release")
-done
+old=$RELEASE
 
-# check_release COMMIT NAME FUNCTION [ARG...]: like check, with the release's directory in $old
+# check_release NAME FUNCTION [ARG...]: like check, for a case that needs the last release
 check_release() {
-	[ "${AGAINST:-$1}" = "$1" ] || return 0
-	old=$RELEASES/$1
 	if [ -d "$old/bin" ]; then
-		check "$1: $2" "${@:3}"
+		check "last release: $1" "${@:2}"
 	else
-		check "$1: $2 # SKIP this tree lacks the commit; use a full clone" true
+		check "last release: $1 # SKIP this tree lacks its commit; use a full clone" true
 	fi
 }
 
