@@ -63,6 +63,12 @@ static const struct {
 	[ERR_GUARDED] = { CODE_PRECONDITION,
 		"paxos-kv: this address answers only probes while logins are off: switch them on over loopback"
 	},
+	[ERR_LOCAL_USER] = { CODE_PRECONDITION,
+		"paxos-kv: this Unix user is not allowed while authentication is disabled: run \"usermod -aG paxos-kv-clients USER\" as root, or enable authentication"
+	},
+	[ERR_WEB_PAGE] = { CODE_PRECONDITION,
+		"paxos-kv: a request with the header Origin comes from a web page, and needs a token: enable authentication"
+	},
 	[ERR_NAME] = { CODE_INVALID, "paxos-kv: a user or role has a name of more than 255 bytes" },
 	[ERR_ZERO_BYTE] = { CODE_INVALID, "paxos-kv: a name or a password has a zero byte" },
 	[ERR_LONG_PASSWORD] = { CODE_INVALID, "paxos-kv: the password has more than 72 bytes" },
