@@ -58,7 +58,7 @@ extern "C" {
  * during these calls. The one exception is &paxosnl_service.freeze.
  *
  * A callback must not call paxosnl_log_run(), a function that blocks, paxosnl_log_save() or
- * paxosnl_log_claims(). Such a call fails with EDEADLK. A callback must not close the handle
+ * paxosnl_log_claims_stale(). Such a call fails with EDEADLK. A callback must not close the handle
  * either.
  */
 
@@ -137,9 +137,11 @@ enum paxosnl_status paxosnl_log_open_channel(struct paxosnl_log **logp, int fd);
  * paxosnl_log_close - close a handle and its locks
  * @log: the handle, or NULL
  *
- * Blocks until the locks are released, but no longer than the timeout of the handle (see
- * paxosnl_log_set_timeout()). Values that are still in flight get no result, and may or may not be
- * applied. To get their results, call paxosnl_log_flush() first.
+ * Blocks until the values that were submitted without a callback are decided and the locks are
+ * released, or until they time out (see paxosnl_log_set_timeout()). It does not wait for values
+ * while a new application has yet to register in the log. No callback is called, and a value whose
+ * callback is still due may or may not be applied. To learn whether the values are applied, call
+ * paxosnl_log_flush() first.
  */
 void paxosnl_log_close(struct paxosnl_log *log);
 
@@ -1162,21 +1164,37 @@ struct paxosnl_claim {
 typedef void (*paxosnl_claim_cb)(const struct paxosnl_claim *claim, void *data);
 
 /**
- * paxosnl_log_claims - list the claims of all locks and elections, as this node knows them
+ * paxosnl_log_claims - list the current claims of all locks and elections
  * @log: the handle
  * @cb: called for each claim. The claims for locks come first, and the claims for elections follow.
  *	Both lists are sorted by name, and claims with the same name come in the order of their
  *	queue.
  * @data: passed to @cb
  *
- * To get the latest claims, call paxosnl_log_sync() first. To watch the claims for changes, call
- * this function after each paxosnl_log_run(). After the first call of this function,
- * paxosnl_log_run() returns whenever the claims may have changed.
+ * This is a linearizable read: the function blocks in paxosnl_log_sync() first.
+ *
+ * To watch the claims for changes, call this function after each paxosnl_log_run(). After the first
+ * successful call, paxosnl_log_run() returns whenever the claims may have changed.
+ *
+ * Return: as paxosnl_log_sync() or paxosnl_log_claims_stale(). The result is PAXOSNL_NOT_KNOWN if
+ * no quorum confirms a leader in time. After an error, @cb has not been called.
+ */
+enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb cb, void *data);
+
+/**
+ * paxosnl_log_claims_stale - list the claims as this node knows them, without blocking
+ * @log: the handle
+ * @cb: as in paxosnl_log_claims()
+ * @data: passed to @cb
+ *
+ * This needs no quorum, so a partitioned node may name a holder that has been replaced. An event
+ * loop gets the current claims by calling this function after paxosnl_log_barrier() has succeeded.
  *
  * Return: PAXOSNL_OK; PAXOSNL_FAILED with ENODATA if the node has not joined its group yet, or
  * waits for a snapshot; or another error.
  */
-enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb cb, void *data);
+enum paxosnl_status paxosnl_log_claims_stale(struct paxosnl_log *log, paxosnl_claim_cb cb,
+					     void *data);
 
 #ifdef __cplusplus
 }

@@ -1718,7 +1718,7 @@ static void list_claim(const struct paxosnl_claim *claim, void *data)
 static bool claims_are(int node, const char *text)
 {
 	*applied = '\0';
-	return !paxosnl_log_claims(at(node), list_claim, NULL) && !strcmp(applied, text);
+	return !paxosnl_log_claims_stale(at(node), list_claim, NULL) && !strcmp(applied, text);
 }
 
 static void queue_is_fair_and_tokens_are_instances(void)
@@ -1739,6 +1739,25 @@ static void queue_is_fair_and_tokens_are_instances(void)
 	check(holds(1, b) && paxosnl_lock_token(b) == 7 && !holds(0, d));
 	pass(10 * TTL, 7, 7);
 	check(holds(1, b) && claims_are(2, "x=7 x=0 xv=5 "));
+}
+
+static void partitioned_node_lists_claims_only_as_stale(void)
+{
+	struct paxosnl_lock *old;
+
+	begin();
+	old = join(0, "x");
+	join(1, "x");
+	check(claims_are(2, "x=1 x=0 "));
+	nodes[2].cut = true;
+	paxosnl_lock_close((at(0), old));
+	pass(2, 3, 0);
+	*applied = '\0';
+	check(paxosnl_log_claims(at(2), list_claim, NULL) == PAXOSNL_NOT_KNOWN && !*applied);
+	check(claims_are(2, "x=1 x=0 "));
+	nodes[2].cut = false;
+	*applied = '\0';
+	check(!paxosnl_log_claims(at(2), list_claim, NULL) && !strcmp(applied, "x=3 "));
 }
 
 static void try_leaves_no_claim(void)
@@ -1772,6 +1791,56 @@ static void closed_handle_releases_its_locks(void)
 	join(0, "x");
 	paxosnl_log_close(at(0));
 	check(!paxosnl_log_open(&here->log, "g") && claims_are(2, ""));
+}
+
+static void reopen(int node)
+{
+	paxosnl_log_close(at(node));
+	check(!paxosnl_log_open(&here->log, "g"));
+}
+
+static void close_flushes_values_before_it_releases_locks(void)
+{
+	begin();
+	n_receipts = 0;
+	join(0, "x");
+	check(!paxosnl_log_submit(at(0), NULL, "a", 1, keep_receipt, NULL));
+	check(!paxosnl_log_submit(at(0), NULL, "b", 1, NULL, NULL));
+	reopen(0);
+	check(decided == 4 && locked == 4 && !n_receipts);
+	check(!paxosnl_log_submit(at(0), NULL, "c", 1, NULL, NULL));
+	reopen(0);
+	check(!paxosnl_log_sync(follow(1, NULL, 0)) && !strcmp(applied, "abc"));
+}
+
+static void close_waits_one_timeout_and_only_for_values_without_a_callback(void)
+{
+	int64_t began;
+
+	begin();
+	nodes[0].cut = true;
+	check(!paxosnl_log_submit(at(0), NULL, "a", 1, keep_receipt, NULL));
+	began = ms;
+	reopen(0);
+	check(ms == began);
+	paxosnl_log_set_timeout(at(0), TTL);
+	check(!paxosnl_log_submit(at(0), NULL, "a", 1, NULL, NULL));
+	reopen(0);
+	check(ms - began >= TTL && ms - began < 2 * TTL);
+}
+
+static void close_in_a_child_leaves_the_values_to_the_parent(void)
+{
+	pid_t pid;
+
+	begin();
+	check(!paxosnl_log_submit(at(0), NULL, "a", 1, NULL, NULL));
+	pid = fork();
+	if (!pid) {
+		paxosnl_log_close(at(0));
+		_exit(decided != 0);
+	}
+	check(child_succeeds(pid) && !paxosnl_log_flush(at(0)) && decided == 1);
 }
 
 static void release_is_reported_once(void)
@@ -2436,6 +2505,10 @@ static void run_all(void)
 	run(try_leaves_no_claim);
 	run(try_after_a_long_log_gets_a_free_lock);
 	run(closed_handle_releases_its_locks);
+	run(close_flushes_values_before_it_releases_locks);
+	run(close_waits_one_timeout_and_only_for_values_without_a_callback);
+	run(close_in_a_child_leaves_the_values_to_the_parent);
+	run(partitioned_node_lists_claims_only_as_stale);
 	run(idle_holder_wakes_for_its_renewal);
 	run(try_ends_if_each_grant_comes_too_late);
 	run(callback_may_close_a_lock_that_is_awaited);

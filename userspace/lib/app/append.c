@@ -2,6 +2,7 @@
 /* Submitting values through a handle, and waiting for their results. */
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "handle.h"
 #include "netlink/nl.h"
@@ -32,6 +33,10 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
 		return log_fail(log, EINVAL, "invalid topic: \"*\" stands for all topics");
 	rc = writer_add(&log->values, topic ? PAXOS_KIND_TOPIC : PAXOS_KIND_VALUE, topic, value,
 			length, done ? : log_keep_failure, done ? data : log);
+	if (!rc && !done) {
+		log->unwatched = log->values.added;
+		log->submitter = getpid();
+	}
 	if (log->values.held)
 		log->look_at = 0;
 	log_arm(log);
@@ -41,6 +46,26 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
 		return rc ? log_fail(log, -rc, NULL) : PAXOSNL_OK;
 	failure_set(&log->last, PAXOSNL_REFUSED, EAGAIN, "too many values are in flight");
 	return log_return(log, &log->last);
+}
+
+/*
+ * Prepare the values for the close of the handle. A program sees that a callback is still due, but
+ * it would not notice the loss of a value without one. So such values stay for a last flush, unless
+ * they are the copies that a child has inherited, or wait for the closed application to register.
+ */
+void log_detach_values(struct paxosnl_log *log)
+{
+	struct writer *w = &log->values;
+	const bool has_unwatched = w->added - w->count < log->unwatched;
+
+	if (!has_unwatched || w->held || log->submitter != getpid() || !owner_take(&log->owner)) {
+		writer_clear(w);
+		return;
+	}
+	for (size_t i = 0; i < PAXOSNL_IN_FLIGHT; i++)
+		w->values[i].done = NULL;
+	/* The release of a lock waits only for values that have been sent. */
+	writer_step(w);
 }
 
 static bool log_has_values(const struct paxosnl_log *log)

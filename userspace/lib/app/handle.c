@@ -163,8 +163,8 @@ void paxosnl_log_close(struct paxosnl_log *log)
 	if (!log)
 		return;
 	/*
-	 * Drop the reader, the barriers and the values before paxosnl_log_flush() runs. Their
-	 * callbacks must not be called, because the program may have freed the callbacks' data.
+	 * Drop all callbacks before paxosnl_log_flush() runs, because the program may have freed
+	 * their data.
 	 */
 	admit_free(log);
 	reader_close(log->reader);
@@ -178,11 +178,12 @@ void paxosnl_log_close(struct paxosnl_log *log)
 	commands_free(log);
 	/* After fork(), the other process may still use the epoll set, so leave it as it is. */
 	log_close_fd(log);
-	writer_clear(&log->values);
-	if (!TAILQ_EMPTY(&log->locks) || !TAILQ_EMPTY(&log->resting)) {
+	log_detach_values(log);
+	if (log->values.count || !TAILQ_EMPTY(&log->locks) || !TAILQ_EMPTY(&log->resting)) {
 		locks_close(log);
 		paxosnl_log_flush(log);
 	}
+	writer_clear(&log->values);
 	writer_clear(&log->requests);
 	locks_free(log);
 	owner_close(&log->owner);

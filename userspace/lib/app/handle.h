@@ -49,6 +49,8 @@ STAILQ_HEAD(command_list, command);
  *	not wait behind values
  * @unflushed: first failure since the last paxosnl_log_flush(). Only two kinds of submissions
  *	count: values that have no callback, and releases of locks.
+ * @unwatched: &writer.added of @values after the last value that has no callback
+ * @submitter: the process that has submitted that value
  * @reader: passes the log to the application, NULL = there is no application
  * @admission: see admit.c; NULL = the application needs none, or has it
  * @retired: the last retirement that the reader has read
@@ -98,6 +100,8 @@ struct paxosnl_log {
 	struct writer values;
 	struct writer requests;
 	struct failure unflushed;
+	uint64_t unwatched;
+	pid_t submitter;
 	struct reader *reader;
 	struct admission *admission;
 	uint64_t retired;
@@ -168,6 +172,7 @@ void log_close_fd(struct paxosnl_log *log);
 /* append.c */
 
 void log_keep_failure(const struct paxosnl_receipt *receipt, void *log);
+void log_detach_values(struct paxosnl_log *log);
 enum paxosnl_status log_make_room(struct paxosnl_log *log);
 void log_wait_init(struct log_wait *wait);
 void log_wait_cb(const struct paxosnl_receipt *receipt, void *wait);

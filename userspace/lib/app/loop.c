@@ -534,7 +534,8 @@ static void log_show_cb(struct claim *claim, void *data)
 	show->cb(&claim->shown, show->data);
 }
 
-enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb cb, void *data)
+enum paxosnl_status paxosnl_log_claims_stale(struct paxosnl_log *log, paxosnl_claim_cb cb,
+					     void *data)
 {
 	enum paxosnl_status status = log_may_wait(log);
 
@@ -556,4 +557,9 @@ enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb
 	log->busy = false;
 	log_arm(log);
 	return PAXOSNL_OK;
+}
+
+enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb cb, void *data)
+{
+	return paxosnl_log_sync(log) ? : paxosnl_log_claims_stale(log, cb, data);
 }
