@@ -2,6 +2,8 @@
 /* Sets up and removes the module, and the module's state in each network namespace. */
 
 #include <linux/module.h>
+#include <linux/netdevice.h>
+#include <linux/paxos.h>
 #include <linux/rcupdate.h>
 #include <net/net_namespace.h>
 
@@ -180,3 +182,8 @@ MODULE_DESCRIPTION("Consensus among hosts by Paxos, over UDP");
 MODULE_AUTHOR("The paxos developers");
 MODULE_LICENSE("GPL");
 MODULE_VERSION(PAXOS_VERSION);
+/*
+ * The alias of a netlink family would let any user load the module. The kernel requests this one
+ * only for a process with CAP_NET_ADMIN in the initial user namespace. See paxosnl_open().
+ */
+MODULE_ALIAS_NETDEV(PAXOS_GENL_NAME "-module");

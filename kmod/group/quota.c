@@ -5,6 +5,7 @@
  * one user has made share one quota.
  */
 
+#include <linux/moduleparam.h>
 #include <linux/netlink.h>
 #include <linux/paxos_sysctl.h>
 #include <linux/slab.h>
@@ -39,7 +40,11 @@ static LIST_HEAD(quotas);
 static DEFINE_MUTEX(quotas_mutex);
 
 static unsigned int max_groups = 65536;
-static unsigned int max_user_groups = 4096;
+
+/* Each load resets the sysctls, so this limit is also a parameter, which modprobe.d can keep. */
+static unsigned int max_user_groups;
+module_param(max_user_groups, uint, 0644);
+MODULE_PARM_DESC(max_user_groups, "Groups in all user namespaces of one user (default: 0)");
 
 static struct ctl_table_header *sysctl_header;
 static struct ctl_table sysctls[] = {
@@ -64,7 +69,7 @@ static int refuse_group(bool user, unsigned int limit, struct netlink_ext_ack *e
 {
 	if (user && !limit) {
 		paxos_extack_text(extack,
-				  "groups in user namespaces are forbidden by net.paxos.max_user_groups");
+				  "groups in user namespaces are forbidden: root must raise the module parameter max_user_groups");
 		return -EPERM;
 	}
 	if (user)

@@ -511,5 +511,3 @@ void paxos_netlink_uninit(void)
 	genl_unregister_family(&paxos_netlink_family);
 	netlink_unregister_notifier(&notifier);
 }
-
-MODULE_ALIAS_GENL_FAMILY(PAXOS_GENL_NAME);

@@ -743,6 +743,9 @@ int ioctl(int fd, unsigned long request, ...)
 	struct paxos_channel_enter *enter;
 	va_list args;
 
+	/* This is the library's request to load the module. */
+	if (request == SIOCGIFINDEX)
+		return -1;
 	va_start(args, request);
 	enter = va_arg(args, struct paxos_channel_enter *);
 	va_end(args);

@@ -81,7 +81,6 @@ ktime_t ktime_get_boottime(void);
 #define THIS_MODULE		NULL
 #define try_module_get(module)	true
 #define module_put		NOTHING
-#define MODULE_ALIAS_GENL_FAMILY(name)	extern int no_alias
 
 typedef struct {} spinlock_t, wait_queue_head_t;
 struct mutex {};

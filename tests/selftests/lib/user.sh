@@ -9,6 +9,7 @@ as_user=(setpriv --reuid 1000 --regid 1000 --clear-groups unshare -Urn)
 # Leave packets of a deleted group in a queue that sends nothing, until the process $keeper ends.
 # This needs the modules dummy and sch_plug.
 hold_packet() {
+	echo 1 >/proc/sys/net/paxos/max_user_groups
 	: >"$work/keeper"
 	"${as_user[@]}" bash -ec 'ip link add eth0 up type dummy
 		ip addr add 10.0.0.1/24 dev eth0

@@ -8,11 +8,13 @@
  * and its reply is kept for the next read.
  */
 #include <errno.h>
+#include <net/if.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/random.h>
 #include <sys/socket.h>
 
@@ -665,6 +667,17 @@ static void nl_enlarge_buffer(struct mnl_socket *socket)
 		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof(size));
 }
 
+/*
+ * Let the kernel load the module, if this process has CAP_NET_ADMIN on the host. The module has the
+ * alias of a network device with this name. No such device appears, so the call always fails.
+ */
+static void nl_request_module(struct mnl_socket *socket)
+{
+	struct ifreq device = { .ifr_name = PAXOS_GENL_NAME "-module" };
+
+	ioctl(mnl_socket_get_fd(socket), SIOCGIFINDEX, &device);
+}
+
 /* Do not clear the buffers, so that their pages take no memory until they are used. */
 int nl_open_as(struct paxosnl **nlp, enum mode_id mode)
 {
@@ -704,6 +717,10 @@ int paxosnl_open(struct paxosnl **nlp)
 	mnl_socket_setsockopt(nl->socket, NETLINK_EXT_ACK, &on, sizeof(on));
 	mnl_socket_setsockopt(nl->socket, NETLINK_CAP_ACK, &on, sizeof(on));
 	rc = nl_resolve_family(nl, &nl->family);
+	if (rc == -ENOENT) {
+		nl_request_module(nl->socket);
+		rc = nl_resolve_family(nl, &nl->family);
+	}
 	if (rc) {
 		paxosnl_close(nl);
 		return rc;
