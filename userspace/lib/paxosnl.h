@@ -27,7 +27,8 @@
  *
  * After fork(), either the parent or the child may use or close an object, but not both. A struct
  * paxosnl_log or a proposer belongs to the first of them that uses it. In the other process, its
- * calls fail with EBADFD, its locks count as lost, and closing it only frees it.
+ * calls fail with EBADFD, its locks count as lost, and closing it only frees it. A child may always
+ * close a struct paxosnl_log: that releases the locks only if the child has made or renewed one.
  */
 #ifndef PAXOSNL_H
 #define PAXOSNL_H

@@ -1829,18 +1829,20 @@ static void close_waits_one_timeout_and_only_for_values_without_a_callback(void)
 	check(ms - began >= TTL && ms - began < 2 * TTL);
 }
 
-static void close_in_a_child_leaves_the_values_to_the_parent(void)
+static void close_in_a_child_leaves_values_and_locks_to_the_parent(void)
 {
+	struct paxosnl_lock *lock;
 	pid_t pid;
 
 	begin();
+	lock = join(0, "x");
 	check(!paxosnl_log_submit(at(0), NULL, "a", 1, NULL, NULL));
 	pid = fork();
 	if (!pid) {
 		paxosnl_log_close(at(0));
-		_exit(decided != 0);
+		_exit(decided != 1);
 	}
-	check(child_succeeds(pid) && !paxosnl_log_flush(at(0)) && decided == 1);
+	check(child_succeeds(pid) && !paxosnl_log_flush(at(0)) && decided == 2 && holds(0, lock));
 }
 
 static void release_is_reported_once(void)
@@ -2507,7 +2509,7 @@ static void run_all(void)
 	run(closed_handle_releases_its_locks);
 	run(close_flushes_values_before_it_releases_locks);
 	run(close_waits_one_timeout_and_only_for_values_without_a_callback);
-	run(close_in_a_child_leaves_the_values_to_the_parent);
+	run(close_in_a_child_leaves_values_and_locks_to_the_parent);
 	run(partitioned_node_lists_claims_only_as_stale);
 	run(idle_holder_wakes_for_its_renewal);
 	run(try_ends_if_each_grant_comes_too_late);

@@ -51,14 +51,14 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
 /*
  * Prepare the values for the close of the handle. A program sees that a callback is still due, but
  * it would not notice the loss of a value without one. So such values stay for a last flush, unless
- * they are the copies that a child has inherited, or wait for the closed application to register.
+ * they wait for the closed application to register.
  */
 void log_detach_values(struct paxosnl_log *log)
 {
 	struct writer *w = &log->values;
 	const bool has_unwatched = w->added - w->count < log->unwatched;
 
-	if (!has_unwatched || w->held || log->submitter != getpid() || !owner_take(&log->owner)) {
+	if (!has_unwatched || w->held || !owner_take(&log->owner)) {
 		writer_clear(w);
 		return;
 	}

@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "barrier.h"
 #include "handle.h"
@@ -156,6 +157,16 @@ enum paxosnl_status paxosnl_log_open_channel(struct paxosnl_log **logp, int fd)
 	return rc ? log_request_failed(log, rc) : log_find_node(log);
 }
 
+/* Flush the values, and release the locks. */
+static void log_settle(struct paxosnl_log *log)
+{
+	log_detach_values(log);
+	if (log->values.count || !TAILQ_EMPTY(&log->locks) || !TAILQ_EMPTY(&log->resting)) {
+		locks_close(log);
+		paxosnl_log_flush(log);
+	}
+}
+
 void paxosnl_log_close(struct paxosnl_log *log)
 {
 	struct log_barrier *b;
@@ -178,11 +189,9 @@ void paxosnl_log_close(struct paxosnl_log *log)
 	commands_free(log);
 	/* After fork(), the other process may still use the epoll set, so leave it as it is. */
 	log_close_fd(log);
-	log_detach_values(log);
-	if (log->values.count || !TAILQ_EMPTY(&log->locks) || !TAILQ_EMPTY(&log->resting)) {
-		locks_close(log);
-		paxosnl_log_flush(log);
-	}
+	/* A child that has only inherited the values and the locks leaves them to its parent. */
+	if (log->submitter == getpid())
+		log_settle(log);
 	writer_clear(&log->values);
 	writer_clear(&log->requests);
 	locks_free(log);

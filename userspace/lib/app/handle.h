@@ -50,7 +50,7 @@ STAILQ_HEAD(command_list, command);
  * @unflushed: first failure since the last paxosnl_log_flush(). Only two kinds of submissions
  *	count: values that have no callback, and releases of locks.
  * @unwatched: &writer.added of @values after the last value that has no callback
- * @submitter: the process that has submitted that value
+ * @submitter: the last process that has submitted such a value, or a request for a lock
  * @reader: passes the log to the application, NULL = there is no application
  * @admission: see admit.c; NULL = the application needs none, or has it
  * @retired: the last retirement that the reader has read

@@ -170,6 +170,7 @@ static void lock_request(struct paxosnl_lock *lock, enum claim_verb verb)
 	uint8_t bytes[CLAIM_ENTRY_MAX];
 	int rc;
 
+	lock->log->submitter = getpid();
 	lock->own.stamp = nl_uptime();
 	rc = writer_add(&lock->log->requests, PAXOS_KIND_LOCK, NULL, bytes,
 			claim_encode(&lock->own, verb, lock->own.stamp, bytes),
@@ -629,14 +630,15 @@ void locks_close(struct paxosnl_log *log)
 }
 
 /*
- * Free all locks after locks_close(). The caller must first clear the writer @log->requests,
- * because the writer's requests point to the locks.
+ * Free all locks. The caller must first clear the writer @log->requests, because the writer's
+ * requests point to the locks.
  */
 void locks_free(struct paxosnl_log *log)
 {
 	struct paxosnl_lock *lock;
 
 	TAILQ_INIT(&log->unreleased);
+	TAILQ_CONCAT(&log->locks, &log->resting, link);
 	while ((lock = TAILQ_FIRST(&log->locks))) {
 		TAILQ_REMOVE(&log->locks, lock, link);
 		free(lock);
