@@ -123,6 +123,172 @@ def test_submit_has_no_limit_and_close_waits_for_it():
         assert log.read(lambda: reader.got) == [(None, b'%d' % i) for i in range(3000)]
 
 
+def run_program(script, node=0):
+    """Return the status, the output and the errors of a program in a process of its own."""
+    program = start('-W', 'ignore', '-c', 'import paxos\n' + textwrap.dedent(script), node=node,
+                    stdout=subprocess.PIPE, stderr=subprocess.PIPE, cwd=state)
+    said, errors = program.communicate(timeout=PATIENT)
+    return program.returncode, said, errors
+
+
+# Each program calls work() in another way, and then ends without closing the log.
+ENDINGS = {
+    'plain': 'work()',
+    'collected': 'import gc; work(); gc.collect()',
+    'sys.exit': 'import sys; work(); sys.exit(0)',
+    'thread': 'import threading; threading.Timer(0.1, work).start()',
+    'daemon': 'import threading; t = threading.Thread(target=work, daemon=True); t.start(); '
+              't.join()',
+    'atexit': 'import atexit; atexit.register(work)',
+    'late atexit': 'import atexit; atexit.register(work); log = paxos.Log("demo"); '
+                   'log.submit(bytes(32769)).exception()',
+    'fork': 'import os, sys; work(); os.fork() or sys.exit(0); assert not os.wait()[1]',
+    'child': 'import os, sys\nif os.fork(): sys.exit(os.waitstatus_to_exitcode(os.wait()[1]))\n'
+             'work()',
+    'worker': 'import multiprocessing, sys; p = multiprocessing.get_context("fork").Process('
+              'target=work); p.start(); p.join(); sys.exit(p.exitcode)',
+    "worker's thread": 'import multiprocessing, sys, threading\n'
+                       'def begin(): paxos.Log("demo").submit(bytes(32769)).exception(); '
+                       'threading.Timer(0.1, work).start()\n'
+                       'p = multiprocessing.get_context("fork").Process(target=begin); p.start(); '
+                       'p.join(); sys.exit(p.exitcode)',
+}
+
+
+def submitter(topic, timeout):
+    return textwrap.dedent(f"""
+        def work():
+            log = paxos.Log('demo', timeout={timeout})
+            for number in range(1500):
+                log.submit(b'%d' % number, topic={topic!r})
+        """) + ENDINGS[topic]
+
+
+def test_exit_flushes_the_submitted_values():
+    for topic in ENDINGS:
+        assert run_program(submitter(topic, PATIENT)) == (0, '', ''), topic
+        with at(1, reader := Reader(topic)) as log:
+            log.sync()
+        assert reader.got == [(topic, b'%d' % i) for i in range(1500)], topic
+
+
+def test_exit_fails_if_submitted_values_are_lost():
+    fault('cut', 0)
+    for topic in ENDINGS:
+        status, _, errors = run_program(submitter(topic, 0.2))
+        assert status and errors.count('paxos.NotKnown') == 1, (topic, status, errors)
+        assert ' 1500 of the values' in errors, errors
+
+
+def test_failing_exit_finishes_the_cleanup():
+    status, said, errors = run_program("""
+        import atexit
+        atexit.register(print, 'handler')
+        file = open('unclosed', 'w')
+        file.write('buffered')
+        paxos.Log('demo').submit(bytes(32769))
+        """)
+    assert (status, said, (state / 'unclosed').read_text()) == (120, 'handler\n', 'buffered')
+    assert re.fullmatch('paxos.Failed: .* 1 of the values .* 32768 bytes\n', errors), errors
+    assert run_program("""
+        import sys
+        sys.stderr.close()
+        paxos.Log('demo').submit(bytes(32769))
+        """)[0] == 120
+
+
+def test_exit_is_quiet_if_the_errors_were_read():
+    assert run_program("""
+        import atexit
+        atexit.register(lambda: late.exception())
+        log = paxos.Log('demo')
+        late = log.submit(bytes(32769))
+        log.submit(bytes(32769)).add_done_callback(lambda future: future.exception())
+        """) == (0, '', '')
+
+
+def test_exit_ends_although_a_thread_submits_or_hangs():
+    assert run_program("""
+        import contextlib, threading
+        def flood():
+            with contextlib.suppress(paxos.Failed):
+                while True:
+                    log.submit(b'')
+                    began.set()
+        log, began = paxos.Log('demo', timeout=600), threading.Event()
+        threading.Thread(target=flood, daemon=True).start()
+        began.wait()
+        """) == (0, '', '')
+    status, _, errors = run_program("""
+        import threading
+        log, hangs = paxos.Log('demo', timeout=0.2), threading.Event()
+        log._handle.urge(lambda: hangs.set() or threading.Event().wait())
+        hangs.wait()
+        log.submit(b'')
+        """)
+    assert status == 120 and 'ended before the result' in errors, errors
+
+
+def test_exit_releases_no_lock_of_a_daemon_thread():
+    assert run_program("""
+        log = paxos.Log('demo', timeout=600)
+        log.lock('l', ttl=600).__enter__()
+        log.submit(b'')
+        """) == (0, '', '')
+    with at(1) as log:
+        assert [claim.name for claim in log.claims()] == ['l']
+
+
+def test_close_raises_the_errors_that_nobody_has_read():
+    log = at(0)
+    futures = [log.submit(bytes(32769)) for _ in range(5)]
+    raises(paxos.Failed, futures[0].result)
+    assert futures[0].exception() and futures[1].exception()
+    del futures
+    gc.collect()
+    check.assertRaisesRegex(paxos.Failed, ' 3 of the values .* 32768 bytes', log.close)
+    log.close()
+    with at(0) as log:
+        assert log.submit(bytes(32769)).exception()
+        raises(paxos.Failed, log.append, bytes(32769))
+        log.read(lambda: log.submit(bytes(32769)).cancel())
+    assert not paxos._exit._processes[os.getpid()].logs
+
+
+def test_unread_error_hides_no_other_exception():
+    logging.disable(logging.NOTSET)
+    for error in KeyError(), KeyboardInterrupt(), SystemExit(1):
+        with check.assertLogs('paxos') as said, raises(type(error)), at(0) as log:
+            log.submit(bytes(32769))
+            raise error
+        assert '1 of the values' in said.output[0]
+    with check.assertLogs('paxos'), raises(KeyError), Sandbox(1) as group:
+        group.log().submit(bytes(32769))
+        raise KeyError
+    with raises(paxos.Failed), at(0) as log:
+        log.submit(bytes(32769))
+        sys.exit(0)
+
+
+def test_claims_are_current_or_fail():
+    async def main():
+        async with at(0, timeout=0.2, kind=paxos.AsyncLog) as log:
+            with raises(paxos.NotKnown):
+                await log.claims()
+            assert [claim.value for claim in await log.claims(stale=True)] == ['old']
+
+    with at(0) as patient, at(0, timeout=0.2) as hasty, at(1) as other:
+        with other.election('e', 'old', ttl=PATIENT):
+            assert [claim.value for claim in patient.claims()] == ['old']
+            fault('cut', 0)
+        with other.election('e', 'new', ttl=PATIENT):
+            raises(paxos.NotKnown, hasty.claims)
+            assert [claim.value for claim in hasty.claims(stale=True)] == ['old']
+            asyncio.run(main())
+            fault('heal', 0)
+            assert [claim.value for claim in patient.claims()] == ['new']
+
+
 def test_each_thread_gets_the_result_of_its_own_command():
     class Echo(paxos.Application):
         topic = 'echo'
@@ -249,7 +415,6 @@ def test_failed_save_does_not_end_an_application_that_awaits_a_snapshot():
 
 def test_exception_in_apply_ends_the_application_and_its_locks():
     def names():
-        other.sync()
         return [claim.name for claim in other.claims()]
 
     with at(0, Sum()) as log, at(1) as other:
@@ -304,7 +469,7 @@ def test_exit_in_the_callback_of_a_future_spares_the_log():
             future.add_done_callback(sys.exit)
             future.add_done_callback(called.append)
 
-    with at(0) as log:
+    with raises(paxos.Failed), at(0) as log:
         called = []
         log.read(submit)
         log.append(b'')
@@ -313,7 +478,7 @@ def test_exit_in_the_callback_of_a_future_spares_the_log():
 
 def test_timeout_ends_the_calls_that_wait_behind_it():
     fault('cut', 0)
-    with at(0, timeout=0.2) as log:
+    with check.assertRaisesRegex(paxos.NotKnown, '3000 of the values'), at(0, timeout=0.2) as log:
         futures = log._handle.queue(lambda future: future.set_result(
             [log.submit(b'') for _ in range(3000)])).result()
     kinds = [type(future.exception(0)) for future in futures]

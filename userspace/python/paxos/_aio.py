@@ -98,8 +98,8 @@ class AsyncLog:
                  timeout: float | None = None) -> AsyncLock:
         return AsyncLock(self._handle, name, value, ttl, timeout)
 
-    async def claims(self) -> list[Claim]:
-        return await wrap_future(self._handle.claims())
+    async def claims(self, *, stale: bool = False) -> list[Claim]:
+        return await wrap_future(self._handle.claims(stale))
 
     async def info(self) -> Info:
         return await wrap_future(self._handle.info())

@@ -2,11 +2,12 @@
 """The interface for threads."""
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable
 from concurrent.futures import Future, wait
 from typing import Any, TypeVar
 
-from ._futures import patience
+from ._futures import INTERRUPTS, logger, patience
 from ._handle import Handle
 from ._lock import BaseLock
 from ._types import Application, Claim, Health, Info, Position, Receipt, ScrubPlan, ScrubResult
@@ -52,11 +53,14 @@ class Log:
     def __init__(self, group: str | int, application: Application | None = None, *,
                  timeout: float = 10, flush: Callable[[Position], None] | None = None) -> None:
         self._handle = Handle(group, application, timeout, flush)
+        self._failing = False   # an exception has ended the block, and close() must not hide it
 
     def __enter__(self: T) -> T:
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, kind: object = None, error: object = None, *_: object) -> None:
+        succeeds = error is None or (isinstance(error, SystemExit) and error.code in (None, 0))
+        self._failing = not succeeds
         self.close()
 
     def _waiting(self) -> Handle:
@@ -68,8 +72,11 @@ class Log:
         return self._waiting().append(value, topic).result()
 
     def submit(self, value: bytes, *, topic: str | None = None) -> Future[Receipt]:
-        """Append a value without waiting. Values are applied in the order of the calls."""
-        return self._handle.append(value, topic)
+        """Append a value without waiting. Values are applied in the order of the calls.
+
+        If nobody reads the future's error, close() raises it, or the process fails at its exit.
+        """
+        return self._handle.submit(value, topic)
 
     def execute(self, value: bytes, *, topic: str | None = None) -> Any:
         """Append a value with the application's topic, and return what apply() returns for it."""
@@ -128,9 +135,12 @@ class Log:
         """Like lock(), with a value that claims() shows to others. The timeout must not be 0."""
         return Lock(self._handle, name, value, ttl, timeout)
 
-    def claims(self) -> list[Claim]:
-        """List the queues of all locks and elections. Call sync() first to get the latest."""
-        return self._waiting().claims().result()
+    def claims(self, *, stale: bool = False) -> list[Claim]:
+        """List the current queues of all locks and elections. This is a linearizable read.
+
+        With stale, return what this node knows, which needs no quorum and may be out of date.
+        """
+        return self._waiting().claims(stale).result()
 
     def info(self) -> Info:
         """Return the leader and the members, as this node knows them now."""
@@ -143,6 +153,7 @@ class Log:
     def close(self) -> None:
         """Wait for the calls in progress, release the locks, and end the log's thread.
 
+        Raises an Error if values of submit() have failed, and nobody has read their errors.
         After Ctrl-C, wait for at most one timeout, and then drop the calls that are not sent yet.
         """
         if self._handle.is_frozen():
@@ -155,3 +166,8 @@ class Log:
                     wait([closed], left)
             finally:
                 self._handle.abandon()
+        error = self._handle.take_unread_error()
+        if error and (self._failing or isinstance(sys.exc_info()[1], INTERRUPTS)):
+            logger.error('%s', error.strerror)
+        elif error:
+            raise error

@@ -92,7 +92,7 @@ FUNCTIONS: dict[str, tuple[Any, ...]] = {
     'log_stalled': (c_char_p, c_void_p),
     'log_info': (c_int, c_void_p, POINTER(Info)),
     'log_recovery': (c_int, c_void_p, POINTER(c_uint64)),
-    'log_claims': (c_int, c_void_p, ClaimCb, c_void_p),
+    'log_claims_stale': (c_int, c_void_p, ClaimCb, c_void_p),
     'lock_open': (c_int, c_void_p, c_char_p, c_uint, POINTER(c_void_p)),
     'lock_try': (c_int, c_void_p, c_char_p, c_uint, POINTER(c_void_p)),
     'election_open': (c_int, c_void_p, c_char_p, c_char_p, c_uint, POINTER(c_void_p)),
@@ -113,7 +113,7 @@ def library() -> ctypes.CDLL:
             function = getattr(lib, 'paxosnl_' + name)
             function.restype, function.argtypes = result, arguments
     except (OSError, AttributeError) as error:
-        raise Failed(errno.ELIBACC, f'{error}: install libpaxosnl0, 0.5 or later') from None
+        raise Failed(errno.ELIBACC, f'{error}: install libpaxosnl0, 0.9 or later') from None
     return lib
 
 

@@ -22,9 +22,10 @@ from concurrent.futures import Future
 from dataclasses import dataclass
 from typing import Any, NamedTuple, TypeVar
 
-from . import _c, _callbacks
+from . import _c, _callbacks, _exit
 from ._errors import Error, Failed, NoResult, NotKnown, Refused
 from ._futures import Promise, capture, logger, running
+from ._submitted import Submission, Submissions
 from ._types import (ALL_TOPICS, Application, Claim, Entry, Health, Info, Position, Receipt,
                      ScrubPlan, ScrubResult, StateMachine)
 
@@ -81,6 +82,7 @@ class Handle:
         #: done when the application has failed for good, or when the handle is closed
         self.ended: Future[None] = running()
         self.closed: Future[None] = running()
+        self._submissions = Submissions(group, timeout)
         self._mutex = threading.RLock()  # for _closing and _wake; a signal handler may reenter
         self._closing = self._finished = False
         self._jobs: deque[Job] = deque()
@@ -360,14 +362,20 @@ class Handle:
     def queue(self, job: Callable[[Future[T]], None],
               unsent: type[Error] | None = None) -> Future[T]:
         """Let the thread call job(), which sees to it that the future gets a result."""
-        self._check_process()
         future: Future[T] = Promise()
+        self._add_job(Job(future, job, unsent))
+        return future
+
+    def _add_job(self, job: Job) -> None:
+        self._check_process()
         with self._mutex:
             if self._closing:
                 raise Failed(errno.EBADF, 'the log is closed')
-            self._jobs.append(Job(future, job, unsent))
+            if isinstance(job.future, Submission):
+                _exit.watch(self._submissions)
+                self._submissions.add(job.future)
+            self._jobs.append(job)
             self._wake_thread()
-        return future
 
     def urge(self, work: Callable[[], None]) -> bool:
         """Let the thread call work() before all jobs. Returns False if it takes no more work."""
@@ -401,6 +409,18 @@ class Handle:
     def append(self, value: bytes, topic: str | None) -> Future[Receipt]:
         return self._begin(self.lib.paxosnl_log_submit, self._value(value, topic),
                            lambda _, receipt: receipt, unsent=Refused)
+
+    def submit(self, value: bytes, topic: str | None) -> Future[Receipt]:
+        """Like append(), for a caller that may never look at the future."""
+        arguments = self.log, *self._value(value, topic)
+
+        def job(future: Future[Receipt]) -> None:
+            self.start(self.lib.paxosnl_log_submit, arguments,
+                       Call(future, lambda _, receipt: receipt, is_value=True))
+
+        submission = Submission(self._submissions)
+        self._add_job(Job(submission, job, Refused))
+        return submission
 
     def execute(self, value: bytes, topic: str | None) -> Future[Any]:
         if topic is None and self.application is not None and self.application.topic != ALL_TOPICS:
@@ -466,7 +486,7 @@ class Handle:
     def save(self) -> Future[int]:
         return self._begin(self.lib.paxosnl_log_save_begin, (), lambda _, saved: saved.instance)
 
-    def claims(self) -> Future[list[Claim]]:
+    def claims(self, stale: bool) -> Future[list[Claim]]:
         found: list[Claim] = []
 
         def add(pointer: Any, _: Any) -> None:
@@ -474,10 +494,25 @@ class Handle:
             found.append(Claim(raw.election, _c.string(raw.name), _c.string(raw.value), raw.node,
                                raw.pid, raw.ttl / 1000, raw.token))
 
-        def job(future: Future[list[Claim]]) -> None:
-            self.check(self.lib.paxosnl_log_claims(self.log, _c.ClaimCb(add), None))
-            future.set_result(found)
-        return self.queue(job)
+        def answer(future: Future[list[Claim]]) -> None:
+            if status := self.lib.paxosnl_log_claims_stale(self.log, _c.ClaimCb(add), None):
+                future.set_exception(self.error(status))
+            else:
+                future.set_result(found)
+
+        # paxosnl_log_claims() would block the thread, and a callback must not list the claims.
+        def confirm(future: Future[list[Claim]]) -> None:
+            def confirmed(barrier: Future[None]) -> None:
+                if error := barrier.exception():
+                    future.set_exception(error)
+                else:
+                    self.urge(lambda: answer(future))
+
+            barrier = running()
+            barrier.add_done_callback(confirmed)
+            self.start(self.lib.paxosnl_log_barrier, (self.log,), Call(barrier, lambda *_: None))
+
+        return self.queue(answer) if stale else self.queue(confirm, NotKnown)
 
     def journaled(self) -> Future[int]:
         def job(future: Future[int]) -> None:
@@ -499,7 +534,16 @@ class Handle:
 
     def abandon(self) -> None:
         """After close(): drop the calls that are not sent yet."""
+        self._submissions.abandoned = True
         self.urge(lambda: self._drop_jobs(errno.EINTR, 'the program was interrupted'))
+
+    def take_unread_error(self) -> Error | None:
+        """After close(): get one exception for the errors of submit() that nobody has read."""
+        if os.getpid() != self.pid:
+            return None
+        error = self._submissions.take_error()
+        _exit.forget(self._submissions)
+        return error
 
     def close(self) -> Future[None]:
         """In the child of a fork(), do nothing: the sessions and locks are the parent's."""

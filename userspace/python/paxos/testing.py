@@ -10,7 +10,7 @@ import subprocess
 import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from ._blocking import Log
 from ._errors import Failed, NotKnown
@@ -67,8 +67,9 @@ class Sandbox:
     def __enter__(self: T) -> T:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, *exception: Any) -> None:
+        # The logs must learn of the exception, or their own errors would hide it.
+        self._stack.__exit__(*exception)
 
     def close(self) -> None:
         """Close the logs that log() has opened, and delete the group."""
