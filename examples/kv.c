@@ -10,6 +10,7 @@
  *
  * Build: cc -D_GNU_SOURCE kv.c -o kv $(pkg-config --cflags --libs libpaxosnl)
  */
+#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <search.h>
@@ -69,6 +70,15 @@ static void hash_pair(const void *node, VISIT visit, void *data)
 	} while (*at++);
 }
 
+/* Escape the bytes that could forge a line or control a terminal. */
+static void print_pair(uint64_t instance, const char *pair)
+{
+	printf("instance %" PRIu64 " ", instance);
+	for (const unsigned char *c = (const unsigned char *)pair; *c; c++)
+		printf(isprint(*c) && *c != '\\' ? "%c" : "\\x%02x", *c);
+	putchar('\n');
+}
+
 /*
  * Ignore invalid commands. Every node applies the same commands, so an error here would stop the
  * program on all nodes.
@@ -86,7 +96,7 @@ static int apply(const struct paxosnl_entry *entry, void *data)
 	if (!strncmp(command, "del ", 4))
 		del(command + 4);
 	if (!strncmp(command, "get ", 4))
-		printf("instance %" PRIu64 " %s\n", entry->instance, get(command + 4) ? : "(none)");
+		print_pair(entry->instance, get(command + 4) ? : "(none)");
 	if (!strcmp(command, "digest")) {
 		twalk_r(store, hash_pair, &hash);
 		printf("instance %" PRIu64 " digest %016" PRIx64 "\n", entry->instance, hash);

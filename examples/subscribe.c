@@ -5,15 +5,21 @@
  *
  * Build: cc subscribe.c -o subscribe $(pkg-config --cflags --libs libpaxosnl)
  */
+#include <ctype.h>
 #include <poll.h>
 #include <unistd.h>
 
 #include <paxosnl.h>
 
+/* A value may have any bytes. Escape those that could forge a line or control a terminal. */
 static int apply(const struct paxosnl_entry *entry, void *data)
 {
+	const unsigned char *c = entry->value;
+
 	(void)data;
-	return printf("%.*s\n", (int)entry->length, (const char *)entry->value) < 0;
+	for (size_t left = entry->length; left; left--, c++)
+		printf(isprint(*c) && *c != '\\' ? "%c" : "\\x%02x", *c);
+	return putchar('\n') == EOF;
 }
 
 int main(int argc, char **argv)

@@ -133,7 +133,7 @@ def settle():
 def check_log(machine):
     machine.run('kill -STOP $(cat /helper.pid)')
     first = trim_point(machine) + 1
-    log = {entry['instance']: entry for entry in machine.show(f'log show g from {first}')}
+    log = {entry['instance']: entry for entry in machine.show(f'log show g stale from {first}')}
     machine.run('kill -CONT $(cat /helper.pid)')
     for instance, value in acknowledged.items():
         if instance >= first and \

@@ -13,8 +13,8 @@ PAXOSCTL = rf"""#!/bin/sh
 case $* in
 '-n n1 '*) exit 1 ;;
 *'group show') printf '%s\n' 'demo id 7 node 2' '    voters 3' 'kv id 4000000000 node 2' ;;
-'-n n2 log show demo from 3') echo '3 hash 0 client {FIG} sequence 1 value 3 "fig"' ;;
-'-n n3 log show demo from 3') cat <<'END' ;;
+'-n n2 log show demo stale from 3') echo '3 hash 0 client {FIG} sequence 1 value 3 "fig"' ;;
+'-n n3 log show demo stale from 3') cat <<'END' ;;
 3 hash 0 client {FIG} sequence 1 value 3 "fig"
 4 hash 0 client {ODD} sequence 1 value 9 "%s & @ \"\\"
 5 hash 0 client {LONG} sequence 1 value 30000 "{'x' * 30000}"

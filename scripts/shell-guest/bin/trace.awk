@@ -36,7 +36,8 @@ function name_entry(line, kind,    bytes) {
 }
 
 function read_log(group, node,    command, line, word, id) {
-	command = "paxosctl -n n" node " log show " group " from " lowest[group] " 2>/dev/null"
+	command = "paxosctl -n n" node " log show " group " stale from " lowest[group]
+	command = command " 2>/dev/null"
 	while (unnamed[group] && (command | getline line) > 0) {
 		split(line, word)
 		id = word[4] " " word[5] " " word[6] " " word[7]

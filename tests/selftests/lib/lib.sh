@@ -608,7 +608,7 @@ propose() {
 
 # log NODE: the node's log, one line for each entry
 log() {
-	ctl "$1" -j log show "$group" ${log_from:+from "$log_from"}
+	ctl "$1" -j log show "$group" stale ${log_from:+from "$log_from"}
 }
 
 # prefix_equal COUNT NODE...: all these nodes have the same decided prefix, and the prefix is at

@@ -225,7 +225,7 @@ class Group:
         if self.policy == "manual":
             return instance <= self.trimmed
         if self.policy == "keep":
-            log = host.ctl(f"log show {GROUP} from {max(instance, shown['trim']) + 1}")
+            log = host.ctl(f"log show {GROUP} stale from {max(instance, shown['trim']) + 1}")
             return log.out.count(" sequence ") >= KEEP
         if self.policy == "auto":
             skipped = sum(COST.get(len(value), 256) for i, value in self.acked.items()

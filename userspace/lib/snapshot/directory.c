@@ -289,13 +289,25 @@ static int store_set_aside(struct store *st)
 	return 0;
 }
 
+/* Another program has chosen the name, which must not forge a line or control a terminal. */
+static const char *label_mask(char *name)
+{
+	for (unsigned char *c = (unsigned char *)name; *c; c++)
+		if (*c < ' ' || *c > '~')
+			*c = '?';
+	return name;
+}
+
 /* Returns -EMEDIUMTYPE, with a text that begins with @what. */
 int label_refuse(struct paxosnl *nl, const char *what, const struct label *found,
 		 const struct label *own)
 {
+	struct label other = *found;
+
 	return nl_errorf(nl, -EMEDIUMTYPE,
 			 "%s belongs to another application (name \"%.60s\", topic \"%.60s\"): give this one (name \"%.60s\", topic \"%.60s\") a group of its own, with \"paxosctl cluster create NAME HOST...\"",
-			 what, found->name, found->topic, own->name, own->topic);
+			 what, label_mask(other.name), label_mask(other.topic), own->name,
+			 own->topic);
 }
 
 /* Returns -EMEDIUMTYPE if @s has another label than @own. An error of reading leaves no text. */

@@ -21,6 +21,8 @@
 	"; read the missing values on a node that has them, or go on without them by giving \"from %" \
 	PRIu64 "\""
 
+#define FOLLOW_RAW	"\"raw\" prints all values that this node has, including duplicates"
+
 #define FOLLOW_NEWS	(PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH)
 
 /**
@@ -36,8 +38,9 @@
  * @trimmed: if @next is trimmed, the last trimmed instance, otherwise 0
  * @more: the kernel announced new instances
  * @deleted: the group was stopped or deleted
- * @sessions: session table, used to detect repeated values; NULL unless the user gave "once"
+ * @sessions: session table, used to detect repeated values; NULL if the user gave "raw"
  * @confused: @sessions refused an entry
+ * @multiline: instance of a value that cannot be printed because it has a newline, 0 = none
  * @topic: print the values with this topic, NULL = those without a topic
  * @numbered: print the instance before each value
  * @file: the state file, if it is open
@@ -69,6 +72,7 @@ struct follow {
 	bool deleted;
 	struct paxosnl_sessions *sessions;
 	bool confused;
+	uint64_t multiline;
 	const char *topic;
 	bool numbered;
 	struct position file;
@@ -87,6 +91,13 @@ struct follow {
 	bool recovered;
 };
 
+/* A program that reads lines would take each line of the value for a value of its own. */
+static bool follow_would_split(const struct print *p, const struct paxosnl_entry *value)
+{
+	return !p->json && !p->terminal && value->length &&
+	       memchr(value->value, '\n', value->length);
+}
+
 /*
  * Prints the entry if it is a value that the user wants to see. Returns true if the entry was
  * printed.
@@ -98,6 +109,7 @@ static bool follow_print(struct follow *follow, const struct paxosnl_entry *entr
 	char topic[PAXOSNL_NAME_MAX + 1];
 	struct paxosnl_entry value;
 	const bool matches = entry_has_topic(entry, follow->topic, &value, topic);
+	bool wanted;
 
 	follow->matched |= matches;
 	follow->others |= entry->kind == PAXOS_KIND_VALUE || entry->kind == PAXOS_KIND_TOPIC;
@@ -105,9 +117,14 @@ static bool follow_print(struct follow *follow, const struct paxosnl_entry *entr
 			   paxosnl_sessions_feed(follow->sessions, entry, &delivery);
 	if (follow->confused || entry->instance < follow->from)
 		return false;
+	wanted = delivery.verdict == PAXOSNL_DELIVER && matches;
+	if (wanted && follow_would_split(p, &value)) {
+		follow->multiline = entry->instance;
+		return false;
+	}
 	follow->passed = entry->instance;
 	follow->hash = entry->hash;
-	if (delivery.verdict != PAXOSNL_DELIVER || !matches)
+	if (!wanted)
 		return false;
 	follow->printed = true;
 	if (p->json) {
@@ -116,7 +133,7 @@ static bool follow_print(struct follow *follow, const struct paxosnl_entry *entr
 	}
 	if (follow->numbered)
 		fprintf(p->file, "%" PRIu64 " ", entry->instance);
-	fwrite(value.value, 1, value.length, p->file);
+	print_bytes(p, value.value, value.length);
 	putc('\n', p->file);
 	return true;
 }
@@ -172,7 +189,7 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 	follow->from = follow->from ? : entry->instance;
 	follow->foreign = entry->instance == follow->passed && entry->hash != follow->hash;
 	if (follow->foreign || !follow_print(follow, entry))
-		return follow->foreign || follow->confused;
+		return follow->foreign || follow->confused || follow->multiline;
 	/* Stop after a failed write, because further lines would leave a gap in the output. */
 	return ferror(follow->ctl->print.file) || (follow->limited && !--follow->left);
 }
@@ -207,8 +224,8 @@ static bool follow_skips(struct follow *follow, uint64_t next)
 }
 
 /*
- * Called if the next instance to read is trimmed. With "once", load the sessions from the snapshot,
- * and continue after it. Fail if this would skip an instance that the user wants to see.
+ * Called if the next instance to read is trimmed. Unless the output is raw, load the sessions from
+ * the snapshot, and continue after it. Fail if this would skip an instance that the user wants.
  */
 static int follow_trimmed(struct follow *follow)
 {
@@ -221,6 +238,7 @@ static int follow_trimmed(struct follow *follow)
 	if (follow->sessions) {
 		if (paxosnl_sessions_load(ctl->nl, follow->group, follow->sessions)) {
 			fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
+			note(ctl, FOLLOW_RAW);
 			return EXIT_REFUSED;
 		}
 		follow->next = paxosnl_sessions_next(follow->sessions);
@@ -237,8 +255,9 @@ static int follow_trimmed(struct follow *follow)
 		fail("instance %" PRIu64 " is trimmed on this node: its log begins at instance %"
 		     PRIu64 FOLLOW_GO_ON, missed, trimmed + 1, follow->next);
 	else
-		fail("\"once\" cannot begin before instance %" PRIu64 ", which follows the snapshot"
-		     FOLLOW_GO_ON, follow->next, follow->next);
+		fail("duplicates cannot be recognised before instance %" PRIu64
+		     ", which follows the snapshot" FOLLOW_GO_ON "; " FOLLOW_RAW,
+		     follow->next, follow->next);
 	return EXIT_REFUSED;
 }
 
@@ -278,6 +297,10 @@ static int follow_read(struct follow *follow)
 			return fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
 		if (follow->foreign)
 			return follow_refuse_file(follow);
+		if (follow->multiline)
+			return fail("the value at instance %" PRIu64
+				    " has a newline, so it would look like several values: run the command with -j, which prints any value on one line",
+				    follow->multiline);
 		again = follow->lost || follow->trimmed;
 		if (again) {
 			rc = follow->lost ? follow_lost(follow) : follow_trimmed(follow);
@@ -470,8 +493,8 @@ static int follow_begin(struct follow *follow, bool once)
 	int rc;
 
 	/*
-	 * With "once", read from instance 1 even if the output starts later. The earlier entries
-	 * are needed to recognise a repeated value, which must be skipped.
+	 * To print each value once, read from instance 1 even if the output starts later. The
+	 * earlier entries are needed to recognise a repeated value.
 	 */
 	follow->next = follow->from && !once ? follow->from : 1;
 	follow->explicit = follow->from || once;
@@ -497,11 +520,12 @@ int log_follow(struct ctl *ctl, int argc, char **argv)
 	}, notes[] = {
 		{ "topic", &follow.topic_hash }, { "start", &follow.start }, { NULL },
 	};
-	bool once = false;
+	bool once = false, raw = false;
 	struct arg args[] = {
 		{ "from", ARG_U64, &follow.from, false, 1, UINT64_MAX - 65536 },
 		{ "count", ARG_U64, &follow.left, false, 1, UINT64_MAX },
 		{ "once", ARG_FLAG, &once },
+		{ "raw", ARG_FLAG, &raw },
 		{ "topic", ARG_TEXT, &follow.topic, false, 1, PAXOSNL_NAME_MAX },
 		{ "state", ARG_PATH, follow.file.path },
 		{ "numbered", ARG_FLAG, &follow.numbered },
@@ -513,12 +537,13 @@ int log_follow(struct ctl *ctl, int argc, char **argv)
 	follow.file.notes = notes;
 	rc = args_group(&argc, &argv, &follow.group) ? :
 	     args_parse(argc, argv, args, ARRAY_SIZE(args));
-	if (!rc && *follow.file.path && !once)
-		rc = fail("\"state\" works only with \"once\"");
+	if (!rc && raw && (once || *follow.file.path))
+		rc = fail("\"raw\" prints duplicates, so it excludes \"%s\": leave out one of them",
+			  once ? "once" : "state");
 	rc = rc ? : ctl_open_group(ctl, follow.group);
 	if (!rc && *follow.file.path)
 		rc = follow_open(&follow);
-	rc = rc ? : follow_begin(&follow, once);
+	rc = rc ? : follow_begin(&follow, !raw);
 	if (follow.file.fd >= 0)
 		fdatasync(follow.file.fd);
 	position_close(&follow.file);

@@ -5,7 +5,6 @@
 #include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include <linux/paxos_wire.h>
@@ -16,6 +15,8 @@
 #include "trim/trim.h"
 
 #define BARRIER_TIMEOUT	10000u	/* milliseconds */
+
+#define SHOW_STALE	"add \"stale\" to see this node's log, which may be out of date"
 
 /* Has the group a recovery or a restore in its history? */
 bool log_was_recovered(struct ctl *ctl, const char *group)
@@ -36,15 +37,6 @@ static void log_print_change(struct print *p, const struct paxosnl_entry *entry)
 	print_nodes(p, "voters", "voters", be64toh(change.options.voters));
 }
 
-static void log_print_name(struct print *p, const char *key, const char *label, const char *name)
-{
-	char *escaped = escape(name, strlen(name));
-
-	if (*name && escaped)
-		print_string(p, key, label, p->json ? name : escaped);
-	free(escaped);
-}
-
 static bool log_print_registration(struct print *p, const struct paxosnl_entry *entry)
 {
 	struct registry request;
@@ -53,8 +45,8 @@ static bool log_print_registration(struct print *p, const struct paxosnl_entry *
 	if (!verb)
 		return false;
 	print_string(p, "request", NULL, verb == REGISTRY_ADD ? "register" : "retire");
-	log_print_name(p, "application", "name", request.label.name);
-	log_print_name(p, "follows", "topic", request.label.topic);
+	print_name(p, "application", "name", request.label.name);
+	print_name(p, "follows", "topic", request.label.topic);
 	print_number(p, "node", "node", request.node);
 	return true;
 }
@@ -76,12 +68,9 @@ static void log_print_request(struct print *p, const struct paxosnl_entry *entry
 
 static void log_print_value(struct print *p, const struct paxosnl_entry *value)
 {
-	char *topic = value->topic ? escape(value->topic, strlen(value->topic)) : NULL;
-
-	print_string(p, "topic", NULL, p->json ? value->topic : topic);
+	print_name(p, "topic", NULL, value->topic ? : "");
 	print_number(p, "length", NULL, value->length);
 	print_value(p, "value", NULL, value->value, value->length);
-	free(topic);
 }
 
 void log_print(struct ctl *ctl, const struct paxosnl_entry *entry)
@@ -170,14 +159,38 @@ static void log_note_end(struct ctl *ctl, const char *name)
 		note(ctl, "the log of \"%s\" is empty on this node", name);
 }
 
+/* Wait until this node has all that was decided before. @remedy ends the error after a timeout. */
+static int log_sync(struct ctl *ctl, const char *group, uint32_t timeout, const char *remedy,
+		    uint64_t *instance)
+{
+	const int rc = watch_sync(ctl->nl, group, timeout, instance);
+
+	if (rc == -ETIME) {
+		fail("no answer to the barrier of \"%s\" within %u ms: " NO_LEADER "%s", group,
+		     timeout, group, remedy);
+		return EXIT_UNKNOWN;
+	}
+	if (watch_has_ended(ctl->nl)) {
+		fail("no answer to the barrier of \"%s\": %s", group, paxosnl_error(ctl->nl));
+		return EXIT_UNKNOWN;
+	}
+	if (rc)
+		return fail_kernel(ctl->nl, "log of \"%s\"", group);
+	return EXIT_DONE;
+}
+
 static int log_show(struct ctl *ctl, int argc, char **argv)
 {
 	struct log_show show = { .ctl = ctl };
-	uint64_t from = 1, to = 0;
+	uint32_t timeout = BARRIER_TIMEOUT;
+	uint64_t from = 1, to = 0, latest;
 	const char *group;
+	bool stale = false;
 	struct arg args[] = {
 		{ "from", ARG_U64, &from, false, 1, UINT64_MAX },
 		{ "to", ARG_U64, &to, false, 1, UINT64_MAX },
+		{ "stale", ARG_FLAG, &stale },
+		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
 	};
 	int rc;
 
@@ -187,13 +200,18 @@ static int log_show(struct ctl *ctl, int argc, char **argv)
 	if (!rc && to && to < from)
 		rc = fail("invalid range: \"to %" PRIu64 "\" is below \"from %" PRIu64 "\"",
 			  to, from);
+	if (!rc && stale && args[3].seen)
+		rc = fail("\"stale\" does not wait, so it excludes \"timeout\": leave out one of them");
 	if (!rc)
 		rc = ctl_open_group(ctl, group);
 	if (rc)
 		return rc;
+	watch_keep(ctl->nl, group);
+	rc = stale ? EXIT_DONE : log_sync(ctl, group, timeout, "; " SHOW_STALE, &latest);
+	if (rc)
+		return rc;
 	show.explicit = args[0].seen || args[1].seen;
 	print_list_begin(&ctl->print);
-	watch_keep(ctl->nl, group);
 	if (watch_entries(ctl->nl, group, from, to, log_show_cb, &show))
 		rc = fail_kernel(ctl->nl, "log of \"%s\"", group);
 	else if (show.hole || (show.explicit && show.next && !show.shown))
@@ -242,18 +260,9 @@ static int log_barrier(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	watch_keep(ctl->nl, group);
-	rc = watch_sync(ctl->nl, group, timeout, &instance);
-	if (rc == -ETIME) {
-		fail("no answer to the barrier of \"%s\" within %u ms: " NO_LEADER, group, timeout,
-		     group);
-		return EXIT_UNKNOWN;
-	}
-	if (watch_has_ended(ctl->nl)) {
-		fail("no answer to the barrier of \"%s\": %s", group, paxosnl_error(ctl->nl));
-		return EXIT_UNKNOWN;
-	}
+	rc = log_sync(ctl, group, timeout, "", &instance);
 	if (rc)
-		return fail_kernel(ctl->nl, "log of \"%s\"", group);
+		return rc;
 	print_list_begin(&ctl->print);
 	print_begin(&ctl->print);
 	print_number(&ctl->print, "instance", "instance", instance);
@@ -265,11 +274,13 @@ static int log_barrier(struct ctl *ctl, int argc, char **argv)
 }
 
 static const struct command commands[] = {
-	{ "show", log_show, "show GROUP [ from N ] [ to N ]" },
+	{ "show", log_show,
+	  "show GROUP [ from N ] [ to N ] [ stale | timeout MS ]\n"
+	  "       Print the current log. stale: print this node's log, even without a quorum." },
 	{ "follow", log_follow,
-	  "follow GROUP [ topic NAME ] [ from N ] [ count N ] [ once ]\n"
-	  "                           [ state FILE ] [ numbered ]\n"
-	  "       Print the values, and wait for more. once: leave out repeated values." },
+	  "follow GROUP [ topic NAME ] [ from N ] [ count N ] [ numbered ]\n"
+	  "                           [ raw | [ once ] [ state FILE ] ]\n"
+	  "       Print each value once, and wait for more. raw: also print duplicates." },
 	{ "append", log_append,
 	  "append GROUP [ topic NAME ] [ state FILE [ growing ] ]\n"
 	  "                           [ from LINE ] [ timeout MS ] -\n"

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <sodium.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -90,10 +91,8 @@ static void snapshot_print(struct print *p, const char *path, struct snapshot *s
 	if (s->has_state)
 		print_number(p, "state", ", bytes of the application", s->state);
 	snapshot_read_label(s, &label);
-	if (*label.name)
-		print_string(p, "application", ", name", label.name);
-	if (*label.topic)
-		print_string(p, "topic", ", topic", label.topic);
+	print_name(p, "application", ", name", label.name);
+	print_name(p, "topic", ", topic", label.topic);
 	if (durable)
 		print_number(p, "durable", ", flushed by the application up to", durable);
 	print_break(p);
@@ -170,9 +169,22 @@ static int snapshot_pass(struct copy *c, FILE *from, FILE *to)
 	return ferror(from);
 }
 
-static int snapshot_from_cb(FILE *from, void *to)
+/* The state may have any bytes, so a terminal gets it line by line. */
+static int snapshot_from_cb(FILE *from, void *data)
 {
-	return snapshot_pass(&(struct copy){ to }, from, to);
+	struct print *p = data;
+	char *line = NULL;
+	size_t size = 0;
+	ssize_t length;
+
+	if (!p->terminal)
+		return snapshot_pass(&(struct copy){ .file = p->file }, from, p->file);
+	while ((length = getline(&line, &size, from)) > 0) {
+		print_bytes(p, line, (size_t)length - (line[length - 1] == '\n'));
+		print_line(p);
+	}
+	free(line);
+	return !feof(from);
 }
 
 static int snapshot_to_cb(FILE *to, void *data)
@@ -220,7 +232,7 @@ static int snapshot_read(struct ctl *ctl, int argc, char **argv)
 		     s.has_state ? "" : ", and has only sessions");
 		rc = EXIT_REFUSED;
 	}
-	if (!rc && snapshot_read_state(&s, snapshot_from_cb, ctl->print.file))
+	if (!rc && snapshot_read_state(&s, snapshot_from_cb, &ctl->print))
 		rc = fail("cannot copy the snapshot of \"%s\": %s", st.name, strerror(errno));
 	snapshot_close(&s);
 	return rc;

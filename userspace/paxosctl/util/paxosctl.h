@@ -42,6 +42,7 @@
 /**
  * struct print - output of results, as text or as JSON
  * @file: the output file
+ * @terminal: @file is a terminal
  * @json: print JSON
  * @pretty: put line breaks into JSON objects
  * @stack: open JSON objects and arrays, the outermost first
@@ -53,6 +54,7 @@
  */
 struct print {
 	FILE *file;
+	bool terminal;
 	bool json;
 	bool pretty;
 	json_t *stack[4];
@@ -91,6 +93,8 @@ void print_bool(struct print *p, const char *key, const char *label,
 		bool value);
 void print_value(struct print *p, const char *key, const char *label,
 		 const void *bytes, size_t length);
+void print_name(struct print *p, const char *key, const char *label, const char *name);
+void print_bytes(struct print *p, const void *bytes, size_t length);
 void print_address(struct print *p, const char *key, const char *label,
 		   const struct paxosnl_address *address);
 void print_nodes(struct print *p, const char *key, const char *label, uint64_t nodes);

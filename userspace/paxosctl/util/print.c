@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "paxosctl.h"
 #include "progress.h"
@@ -17,6 +18,7 @@ void print_init(struct print *p, FILE *file, bool json, bool pretty)
 {
 	memset(p, 0, sizeof(*p));
 	p->file = file;
+	p->terminal = isatty(fileno(file));
 	p->json = json;
 	p->pretty = pretty;
 	p->fresh = true;
@@ -99,7 +101,9 @@ void print_end(struct print *p)
 	 */
 	if (p->list)
 		putc(p->items++ ? ',' : '\n', p->file);
+	/* JSON itself escapes only the control characters below the space. */
 	json_dumpf(p->stack[0], p->file, JSON_PRESERVE_ORDER |
+		   (p->terminal ? JSON_ENSURE_ASCII : 0) |
 		   (p->pretty ? JSON_INDENT(4) : JSON_COMPACT));
 	putc('\n', p->file);
 	json_decref(p->stack[0]);
@@ -279,6 +283,47 @@ void print_value(struct print *p, const char *key, const char *label,
 		fprintf(p->file, "\"%s\"", text);
 	}
 	free(text);
+}
+
+/* Prints a name that a user has chosen: escaped in text. An empty name is left out. */
+void print_name(struct print *p, const char *key, const char *label, const char *name)
+{
+	char *escaped = escape(name, strlen(name));
+
+	if (!escaped)
+		print_check(NULL);
+	if (*name)
+		print_string(p, key, label, p->json ? name : escaped);
+	free(escaped);
+}
+
+/* Are the bytes UTF-8 without control characters? */
+static bool is_plain_text(const unsigned char *bytes, size_t length)
+{
+	json_t *text;
+	bool is_utf8;
+
+	for (size_t i = 0; i < length; i++) {
+		const bool is_c1 = i && bytes[i - 1] == 0xc2 && bytes[i] < 0xa0;
+
+		if (bytes[i] < ' ' || bytes[i] == 0x7f || is_c1)
+			return false;
+	}
+	text = json_stringn((const char *)bytes, length);
+	is_utf8 = text;
+	json_decref(text);
+	return is_utf8;
+}
+
+/* Prints a user's bytes unchanged. But a terminal gets them quoted, unless they are plain text. */
+void print_bytes(struct print *p, const void *bytes, size_t length)
+{
+	if (p->terminal && length && !is_plain_text(bytes, length)) {
+		p->fresh = true;
+		print_value(p, NULL, NULL, bytes, length);
+	} else {
+		fwrite(bytes, 1, length, p->file);
+	}
 }
 
 void print_address(struct print *p, const char *key, const char *label,
