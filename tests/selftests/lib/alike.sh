@@ -49,7 +49,7 @@ alike_locks() {
 	mkfifo release
 	at 1 paxosctl lock run demo a -- sh -c 'touch held; cat release' &
 	wait_for 30 test -e held
-	ends 2 at 2 paxosctl lock run demo a try -- true
+	ends 2 at 2 paxosctl lock run demo a timeout 300 -- true
 	at 3 paxosctl log barrier demo
 	at 3 paxosctl lock show demo | grep 'node 1'
 	: >release

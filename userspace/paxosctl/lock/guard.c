@@ -1,100 +1,72 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The guard is a child process of "lock run", and the parent of the user's command. The guard ends
- * the command and all of the command's descendants when the lock is about to expire, or when
- * "lock run" has ended. This works even while "lock run" is stopped by a signal. If the guard is
- * killed, "lock run" ends the command itself.
+ * The guard is a child process of the tool, and the parent of the user's command. It passes the
+ * tool's signals on, and ends the job at the times that schedule.c gives. It kills the job at once
+ * if the tool dies. All of this works even while the tool is stopped by a signal. If the guard is
+ * killed, the tool kills the job.
  *
- * Both the guard and "lock run" are subreapers, which means that they adopt their orphaned
- * descendants. So a daemon cannot escape them by a double fork.
+ * The guard's second child is the witness, which only reports the signals that it gets (forward.c).
  */
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
-#include <signal.h>
-#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
-#include <sys/timerfd.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
-#include "lock.h"
+#include "guard.h"
+#include "job.h"
 #include "netlink/nl.h"
+#include "forward.h"
+#include "util/paxosctl.h"
 #include "util/resident.h"
 
-#define GUARD_NAME	"paxos-guard"
+#define WITNESS_NAME	"paxos-witness"
+#define SIG_WITNESS	SIGRTMIN	/* its value is a signal that the witness got */
+#define SIGNALS		32		/* the tool passes no real-time signal on */
+#define TIMER_REPEAT_NS	10000000
 
 /**
- * struct guard_order - a message from "lock run"
- * @until: time at which the lock expires, see nl_uptime(); 0 = the lock is lost
- * @terminate: nonzero if the guard should send SIGTERM to the command
- */
-struct guard_order {
-	uint64_t until;
-	uint64_t terminate;
-};
-
-/**
- * struct watch - the state of the guard
- * @fds: the socket to "lock run", a signalfd for SIGCHLD, and a timer
+ * struct guard - the state of the guard
+ * @tool: the socket to the tool
+ * @signals: a signalfd
+ * @timer: sends SIGCONT when a step is due, so it also wakes a guard that was stopped
+ * @group: the process group of the tool
  * @command: the command's process
- * @order: the latest message from "lock run", not counting those that watch_read_orders() ignored
- * @ttl: time to live of the lock in ms
- * @late: true if the guard has sent SIGTERM to the command because the lock was not renewed
+ * @status: its status from waitpid(), once it has ended
+ * @witness: the witness, 0 = it was killed
+ * @schedule: decides when the job gets SIGTERM and SIGKILL
+ * @forwards: the signals that wait to be passed on, by their numbers
+ * @at_stop: the processes that the job had when the first SIGTERM was passed on
+ * @terminated: the processes that got SIGTERM, from the guard or from elsewhere
+ * @killed: the processes for which SIGKILL has been due
  */
-struct watch {
-	struct pollfd fds[3];
+struct guard {
+	int tool;
+	int signals;
+	timer_t timer;
+	pid_t group;
 	pid_t command;
-	struct guard_order order;
-	uint32_t ttl;
-	bool late;
+	int status;
+	pid_t witness;
+	struct schedule schedule;
+	struct forward forwards[SIGNALS];
+	struct pids at_stop;
+	struct pids terminated;
+	enum job_scope killed;
 };
 
-/*
- * Kill all descendants of a process. Kill a parent before its children, so that the parent cannot
- * start new children in the meantime.
- */
-static void kill_below(pid_t pid, unsigned int depth)
+static void guard_report(const struct guard *g, enum guard_news news, int value)
 {
-	struct dirent *task;
-	char path[320];
-	FILE *children;
-	DIR *tasks;
-	int child;
+	const struct guard_report report = { .news = news, .value = value };
 
-	snprintf(path, sizeof(path), "/proc/%d/task", pid);
-	tasks = opendir(path);
-	while (tasks && (task = readdir(tasks))) {
-		snprintf(path, sizeof(path), "/proc/%d/task/%s/children", pid, task->d_name);
-		children = *task->d_name == '.' ? NULL : fopen(path, "re");
-		while (children && fscanf(children, "%d", &child) == 1) {
-			kill(child, SIGKILL);
-			/* Deeper processes become orphans, and a later call finds them. */
-			if (depth < 32)
-				kill_below(child, depth + 1);
-		}
-		if (children)
-			fclose(children);
-	}
-	if (tasks)
-		closedir(tasks);
-}
-
-/* Returns when this process has no descendant any more. */
-static void kill_descendants(void)
-{
-	pid_t ended;
-
-	do {
-		kill_below(getpid(), 0);
-		while ((ended = waitpid(-1, NULL, WNOHANG | __WALL)) > 0)
-			continue;
-	} while (!ended && poll(NULL, 0, 1) <= 0);
+	send(g->tool, &report, sizeof(report), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
 /*
@@ -113,26 +85,57 @@ static int tie_to_guard(const int tie[2])
 	return 0;
 }
 
-static void run_command(char **argv, const sigset_t *mask, const int tie[2])
+static void run_command(const struct guard_task *task, const int tie[2])
 {
 	int status;
 
-	if (tie_to_guard(tie))
+	if (tie_to_guard(tie) || job_confine())
 		_exit(fail("cannot start the command: %s", strerror(errno)));
-	signal(SIGINT, SIG_DFL);
-	signal(SIGTERM, SIG_DFL);
-	signal(SIGPIPE, SIG_DFL);
-	sigprocmask(SIG_SETMASK, mask, NULL);
-	execvp(*argv, argv);
+	sigprocmask(SIG_SETMASK, &task->mask, NULL);
+	execvp(*task->argv, task->argv);
 	/* Use the same exit statuses as a shell that cannot run a command. */
 	status = errno == ENOENT ? 127 : 126;
-	fail("cannot run \"%s\": %s", *argv, strerror(errno));
+	fail("cannot run \"%s\": %s", *task->argv, strerror(errno));
 	_exit(status);
 }
 
+/* A signal for all processes with the tool's name or arguments must not reach this process. */
+static void take_name(const char *name)
+{
+	FILE *line = fopen("/proc/self/cmdline", "re");
+	size_t length = 0;
+
+	prctl(PR_SET_NAME, name);
+	while (line && getc(line) != EOF)
+		length++;
+	if (line)
+		fclose(line);
+	if (length > strlen(name) + 1) {
+		memset(program_invocation_name, 0, length);
+		memcpy(program_invocation_name, name, strlen(name));
+	}
+}
+
+static void run_witness(const struct guard *g, pid_t guard, const sigset_t *forwarded,
+			const int tie[2])
+{
+	close(tie[0]);
+	close(tie[1]);
+	close(g->tool);
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	take_name(WITNESS_NAME);
+	while (getppid() == guard) {
+		const int number = sigwaitinfo(forwarded, NULL);
+
+		if (number > 0)
+			sigqueue(guard, SIG_WITNESS, (union sigval){ .sival_int = number });
+	}
+	_exit(EXIT_DONE);
+}
+
 /*
- * A signal for "lock run" may be sent to its whole process group, or to all processes with its
- * name. Such a signal must not reach the guard, so give the guard its own session and its own name.
+ * A SIGKILL or SIGSTOP for the tool's process group must not reach the guard, so give the guard its
+ * own session.
  *
  * A process group in the same session would not do. The command's group may be an orphaned one,
  * as under cron. It would stop being one, and be orphaned anew when the command ends. If one of its
@@ -140,20 +143,9 @@ static void run_command(char **argv, const sigset_t *mask, const int tie[2])
  */
 static void guard_step_aside(void)
 {
-	FILE *line = fopen("/proc/self/cmdline", "re");
-	size_t length = 0;
-
 	setsid();
 	resident_avoid_oom_killer();
-	prctl(PR_SET_NAME, GUARD_NAME);
-	while (line && getc(line) != EOF)
-		length++;
-	if (line)
-		fclose(line);
-	if (length > sizeof(GUARD_NAME)) {
-		memset(program_invocation_name, 0, length);
-		memcpy(program_invocation_name, GUARD_NAME, sizeof(GUARD_NAME));
-	}
+	take_name(GUARD_NAME);
 	/*
 	 * Use real-time priority, so that a busy host does not delay the guard. Setting this
 	 * priority needs CAP_SYS_NICE.
@@ -161,192 +153,231 @@ static void guard_step_aside(void)
 	sched_setscheduler(0, SCHED_RR, &(struct sched_param){ .sched_priority = 1 });
 }
 
-/*
- * Read the messages from "lock run". If the lock is not renewed in time, the guard sends SIGTERM to
- * the command. After that, ignore renewals, because they must not give the command more time.
- */
-static void watch_read_orders(struct watch *w)
+/* The timer repeats, in case that the guard is stopped again before it has set the next time. */
+static void guard_set_timer(const struct guard *g, uint64_t at)
+{
+	const struct itimerspec time = {
+		.it_value = { .tv_sec = (time_t)(at / 1000), .tv_nsec = (long)(at % 1000) * 1000000 },
+		.it_interval.tv_nsec = TIMER_REPEAT_NS,
+	};
+
+	timer_settime(g->timer, TIMER_ABSTIME, &time, NULL);
+}
+
+/* Returns 0, or -1 with errno. */
+static int guard_start_job(struct guard *g, const struct guard_task *task)
+{
+	struct sigevent wake = { .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGCONT };
+	const pid_t guard = getpid();
+	sigset_t signals = task->forwarded;
+	int tie[2];
+
+	sigaddset(&signals, SIGCHLD);
+	sigaddset(&signals, SIGCONT);
+	sigaddset(&signals, SIG_WITNESS);
+	g->signals = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
+	if (g->signals < 0 || timer_create(CLOCK_BOOTTIME, &wake, &g->timer) ||
+	    prctl(PR_SET_CHILD_SUBREAPER, 1) || pipe2(tie, O_CLOEXEC))
+		return -1;
+	guard_set_timer(g, task->until - task->ttl / 4);
+	g->command = fork();
+	if (g->command < 0)
+		return -1;
+	if (!g->command)
+		run_command(task, tie);
+	/* The witness starts last, so that the command gets each signal that the witness gets. */
+	g->witness = fork();
+	if (g->witness < 0)
+		return -1;
+	if (!g->witness)
+		run_witness(g, guard, &task->forwarded, tie);
+	guard_step_aside();
+	return 0;
+}
+
+static void guard_read_orders(struct guard *g)
 {
 	struct guard_order order;
 	ssize_t length;
 
-	while ((length = recv(w->fds[0].fd, &order, sizeof(order), MSG_DONTWAIT)) > 0) {
-		if (order.terminate && !w->order.terminate && !w->late)
-			kill(w->command, SIGTERM);
-		if (!w->late || !order.until)
-			w->order = order;
+	while ((length = recv(g->tool, &order, sizeof(order), MSG_DONTWAIT)) > 0) {
+		schedule_renew(&g->schedule, order.until);
+		if (order.signal && order.signal < SIGNALS)
+			forward_request(&g->forwards[order.signal], nl_uptime());
 	}
 	if (!length || errno != EAGAIN)
-		w->order.until = 0;
+		schedule_renew(&g->schedule, 0);
 }
 
-/* Returns the exit status of the command, or -1 while it runs. Also reaps orphans. */
-static int watch_reap(struct watch *w)
+static void guard_read_signals(struct guard *g)
 {
 	struct signalfd_siginfo info;
+
+	while (read(g->signals, &info, sizeof(info)) > 0) {
+		if (info.ssi_signo < SIGNALS)
+			g->forwards[info.ssi_signo].guard_at = nl_uptime();
+		else if ((pid_t)info.ssi_pid == g->witness && (uint32_t)info.ssi_int < SIGNALS)
+			g->forwards[info.ssi_int].witness_at = nl_uptime();
+	}
+}
+
+static void guard_reap(struct guard *g)
+{
 	int status;
 	pid_t pid;
 
-	(void)!read(w->fds[1].fd, &info, sizeof(info));
-	while ((pid = waitpid(-1, &status, WNOHANG | __WALL)) > 0)
-		if (pid == w->command)
-			return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-	return -1;
+	while ((pid = waitpid(-1, &status, WNOHANG | __WALL)) > 0) {
+		if (pid == g->witness)
+			g->witness = 0;
+		if (pid == g->command && !g->schedule.ended_at) {
+			g->status = status;
+			schedule_end(&g->schedule, nl_uptime(), WIFEXITED(status));
+		}
+	}
 }
 
-/* Returns the exit status of the command, or GUARD_LOST. */
-static int watch_command(struct watch *w)
+/* Pass a signal of the tool on to the command or, once that has ended, to the rest of the job. */
+static void guard_forward(struct guard *g, int number)
 {
-	struct itimerspec timer = { .it_value = { 0, 0 } };
-	uint64_t now, at;
-	int status;
+	const enum forward_reach reach = forward_take(&g->forwards[number]);
+	const bool is_first_stop = number == SIGTERM && !g->schedule.stopped_at;
+	struct pids job __attribute__((cleanup(pids_free))) = job_list(JOB_ALL, g->witness);
+
+	for (size_t i = 0; i < job.count; i++) {
+		const pid_t pid = job.at[i];
+		const bool has_it = reach == REACH_ALL ||
+				    (reach == REACH_GROUP && getpgid(pid) == g->group);
+		const bool is_target = pid == g->command || g->schedule.ended_at;
+
+		if (is_target && !has_it)
+			kill(pid, number);
+		if (number == SIGTERM && (is_target || has_it))
+			pids_add(&g->terminated, pid);
+		if (is_first_stop)
+			pids_add(&g->at_stop, pid);
+	}
+	if (is_first_stop)
+		g->schedule.stopped_at = nl_uptime();
+}
+
+/* Pass on the signals that are due. Returns the time at which the next one is due. */
+static uint64_t guard_forward_all(struct guard *g)
+{
+	uint64_t next = UINT64_MAX;
+
+	for (int number = 1; number < SIGNALS; number++) {
+		if (nl_uptime() >= forward_due(&g->forwards[number]))
+			guard_forward(g, number);
+		next = MIN(next, forward_due(&g->forwards[number]));
+	}
+	return next;
+}
+
+/*
+ * Send SIGTERM to each process in @scope that has not got it yet, and that is in @only unless that
+ * is NULL. All are listed first, so that the programs which they start for their cleanup get none.
+ */
+static void guard_terminate(struct guard *g, enum job_scope scope, const struct pids *only)
+{
+	struct pids job __attribute__((cleanup(pids_free))) = job_list(scope, g->witness);
+	int count = 0;
+
+	for (size_t i = 0; i < job.count; i++) {
+		const pid_t pid = job.at[i];
+
+		if (pids_has(&g->terminated, pid) || (only && !pids_has(only, pid)))
+			continue;
+		pids_add(&g->terminated, pid);
+		count += !kill(pid, SIGTERM);
+		/* A stopped process cannot handle the signal. */
+		kill(pid, SIGCONT);
+	}
+	if (count && !g->schedule.late && !g->schedule.stopped_at)
+		guard_report(g, GUARD_TERMINATES, count);
+}
+
+static void guard_kill(struct guard *g, enum job_scope scope)
+{
+	struct pids job __attribute__((cleanup(pids_free))) = job_list(scope, g->witness);
+
+	for (size_t i = 0; i < job.count; i++)
+		kill(job.at[i], SIGKILL);
+	if (job.count && scope > g->killed)
+		guard_report(g, GUARD_KILLS, (int)job.count);
+	g->killed = scope;
+}
+
+/* Returns GUARD_ENDED or GUARD_LOST. Processes may be left, which the caller has to kill. */
+static enum guard_news guard_watch(struct guard *g)
+{
+	struct pollfd fds[] = {
+		{ .fd = g->tool, .events = POLLIN },
+		{ .fd = g->signals, .events = POLLIN },
+	};
 
 	for (;;) {
-		watch_read_orders(w);
-		now = nl_uptime();
-		if (now + w->ttl / 10 >= w->order.until)
+		const bool was_late = g->schedule.late;
+		struct schedule_step step;
+		uint64_t forward_at;
+
+		guard_read_orders(g);
+		guard_read_signals(g);
+		guard_reap(g);
+		forward_at = guard_forward_all(g);
+		step = schedule_step(&g->schedule, nl_uptime());
+		if (step.lost)
 			return GUARD_LOST;
-		status = watch_reap(w);
-		if (status >= 0)
-			return w->late ? GUARD_LOST : status;
-		if (!w->late && now + w->ttl / 4 >= w->order.until) {
-			kill(w->command, SIGTERM);
-			w->late = true;
-		}
-		at = w->order.until - w->ttl / (w->late ? 10 : 4);
-		timer.it_value.tv_sec = (time_t)(at / 1000);
-		timer.it_value.tv_nsec = (long)(at % 1000) * 1000000;
-		timerfd_settime(w->fds[2].fd, TFD_TIMER_ABSTIME, &timer, NULL);
-		poll(w->fds, ARRAY_SIZE(w->fds), -1);
+		if (g->schedule.ended_at && job_is_empty(g->witness))
+			return was_late ? GUARD_LOST : GUARD_ENDED;
+		if (step.spread_stop)
+			guard_terminate(g, JOB_ALL, &g->at_stop);
+		if (step.terminate)
+			guard_terminate(g, step.terminate, NULL);
+		if (step.kill)
+			guard_kill(g, step.kill);
+		if (step.kill == JOB_ALL)
+			return was_late ? GUARD_LOST : GUARD_ENDED;
+		guard_set_timer(g, MIN(step.wake, forward_at));
+		poll(fds, ARRAY_SIZE(fds), -1);
 	}
 }
 
-static int guard_main(int fd, char **argv, uint64_t until, uint32_t ttl)
+static void guard_refused_cb(pid_t pid, void *g)
 {
-	struct watch w = { .order.until = until, .ttl = ttl };
-	sigset_t signals, mask;
-	int status, tie[2];
+	guard_report(g, GUARD_CANNOT_KILL, pid);
+}
 
-	sigfillset(&signals);
-	sigprocmask(SIG_SETMASK, &signals, &mask);
-	sigemptyset(&signals);
-	sigaddset(&signals, SIGCHLD);
-	w.fds[0] = (struct pollfd){ fd, POLLIN };
-	w.fds[1] = (struct pollfd){ signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC), POLLIN };
-	w.fds[2] = (struct pollfd){ timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC), POLLIN };
+/**
+ * guard_run - be the guard, in a new child process of the tool
+ * @fd: the socket to the tool
+ * @task: the command and its lock
+ */
+void guard_run(int fd, const struct guard_task *task)
+{
+	struct guard g = {
+		.tool = fd,
+		.group = getpgrp(),
+		.schedule = { .ttl = task->ttl, .until = task->until },
+	};
+	enum guard_news news;
+	sigset_t all;
+
+	sigfillset(&all);
+	sigprocmask(SIG_SETMASK, &all, NULL);
 	resident_lock_memory();
 	/*
-	 * A signal may have stopped "lock run" after it got the lock. Do not start the command if
-	 * the lock is about to expire.
+	 * A signal may have stopped the tool after it got the lock. Do not start the command if the
+	 * lock is about to expire.
 	 */
-	if (nl_uptime() + ttl / 4 >= until)
-		return GUARD_LOST;
-	if (w.fds[1].fd < 0 || w.fds[2].fd < 0 || prctl(PR_SET_CHILD_SUBREAPER, 1) ||
-	    pipe2(tie, O_CLOEXEC))
-		w.command = -1;
-	else
-		w.command = fork();
-	if (w.command < 0)
-		return fail("cannot start the command: %s", strerror(errno));
-	if (!w.command)
-		run_command(argv, &mask, tie);
-	guard_step_aside();
-	status = watch_command(&w);
-	kill_descendants();
-	return status;
-}
-
-/**
- * guard_check - make sure that a guard can find the processes of a command
- *
- * Return: EXIT_DONE or EXIT_USAGE.
- */
-int guard_check(void)
-{
-	char path[64], self[16] = "";
-
-	snprintf(path, sizeof(path), "/proc/self/task/%d/children", getpid());
-	if (readlink("/proc/self", self, sizeof(self) - 1) < 0 || atoi(self) != getpid() ||
-	    access(path, R_OK))
-		return fail("cannot watch a command: /proc must be mounted for this PID namespace, and the kernel needs CONFIG_PROC_CHILDREN");
-	return EXIT_DONE;
-}
-
-/**
- * guard_start - start a command below a guard
- * @g: set to the guard
- * @argv: the command
- * @until: time at which the lock expires, see nl_uptime()
- * @ttl: time to live of the lock in ms
- *
- * Return: EXIT_DONE or EXIT_USAGE.
- */
-int guard_start(struct guard *g, char **argv, uint64_t until, uint32_t ttl)
-{
-	int fds[2], status;
-
-	/*
-	 * This process may have inherited SIG_IGN for SIGCHLD. The kernel would then reap the
-	 * children of this process at once, and their exit statuses would be lost.
-	 */
-	signal(SIGCHLD, SIG_DFL);
-	if (prctl(PR_SET_CHILD_SUBREAPER, 1) ||
-	    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds))
-		return fail("cannot start the command: %s", strerror(errno));
-	*g = (struct guard){ .pid = fork(), .fd = fds[0], .until = until };
-	if (!g->pid) {
-		close(fds[0]);
-		status = guard_main(fds[1], argv, until, ttl);
-		send(fds[1], &status, sizeof(status), MSG_NOSIGNAL);
-		_exit(EXIT_DONE);
+	if (nl_uptime() + task->ttl / 4 >= task->until) {
+		news = GUARD_LOST;
+	} else if (guard_start_job(&g, task)) {
+		news = GUARD_FAILED;
+		g.status = errno;
+	} else {
+		news = guard_watch(&g);
 	}
-	status = g->pid < 0 ? fail("cannot start the command: %s", strerror(errno)) : EXIT_DONE;
-	close(fds[1]);
-	if (status)
-		close(fds[0]);
-	return status;
-}
-
-/**
- * guard_tell - give the guard the present state of the lock
- * @g: the guard
- * @until: as in guard_start(), 0 = kill the command now
- * @terminate: true if the guard should send SIGTERM to the command
- */
-void guard_tell(struct guard *g, uint64_t until, bool terminate)
-{
-	const struct guard_order order = { until, terminate };
-
-	if (until == g->until && terminate == g->terminate)
-		return;
-	kill(g->pid, SIGCONT);
-	if (send(g->fd, &order, sizeof(order), MSG_DONTWAIT | MSG_NOSIGNAL) < 0)
-		return;
-	g->until = until;
-	g->terminate = terminate;
-}
-
-/**
- * guard_finish - wait until no process of the command is left
- * @g: the guard, whose descriptor is readable
- *
- * Return: the exit status of the command, or GUARD_LOST.
- */
-int guard_finish(struct guard *g)
-{
-	ssize_t length;
-	int status;
-
-	/* The first recv() fails with ECONNRESET if the guard ended with a message unread. */
-	do
-		length = recv(g->fd, &status, sizeof(status), 0);
-	while (length < 0 && (errno == ECONNRESET || errno == EINTR));
-	close(g->fd);
-	if (length == sizeof(status)) {
-		TEMP_FAILURE_RETRY(waitpid(g->pid, NULL, 0));
-		return status;
-	}
-	kill_descendants();
-	fail("the process " GUARD_NAME " was killed, so the command is killed too");
-	return 128 + SIGKILL;
+	job_kill(guard_refused_cb, &g);
+	guard_report(&g, news, g.status);
+	_exit(EXIT_DONE);
 }
