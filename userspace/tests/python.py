@@ -197,6 +197,20 @@ def test_failing_exit_finishes_the_cleanup():
         """)[0] == 120
 
 
+def test_exit_of_each_kind_of_worker_fails_and_keeps_its_output():
+    work = "import paxos; print('buffered'); paxos.Log('demo').submit(bytes(32769))"
+    for method in 'fork', 'forkserver', 'spawn':
+        status, said, errors = run_program(f"""
+            import multiprocessing
+            context = multiprocessing.get_context({method!r})
+            worker = context.Process(target=exec, args=({work!r}, {{}}))
+            worker.start()
+            worker.join()
+            print(worker.exitcode)
+            """)
+        assert (status, said, errors.count('\n')) == (0, 'buffered\n120\n', 1), (method, errors)
+
+
 def test_exit_is_quiet_if_the_errors_were_read():
     assert run_program("""
         import atexit

@@ -11,7 +11,7 @@ import errno
 import os
 import sys
 import threading
-from typing import Any
+from typing import Any, TextIO, cast
 
 from ._errors import Failed
 from ._submitted import Submissions
@@ -50,9 +50,10 @@ class Exit:
         self.has_begun = False
         self._pid = os.getpid()
         atexit.register(AfterHandlers(self))
-        # A worker process may end by os._exit(). It then runs only these finalizers.
+        # A forked worker ends by os._exit(), right after these finalizers.
         multiprocessing = sys.modules.get('multiprocessing')
-        if multiprocessing and multiprocessing.parent_process():
+        if (multiprocessing and multiprocessing.parent_process()
+                and multiprocessing.get_start_method() != 'spawn'):
             multiprocessing.util.Finalize(None, self._end_worker, exitpriority=-sys.maxsize)
 
     def flush(self) -> bool:
@@ -76,10 +77,12 @@ class Exit:
     def _end_worker(self) -> None:
         # Some versions of Python wait for the worker's threads only after the finalizers.
         threading._shutdown()  # type: ignore[attr-defined]
-        flushed = self.flush()
-        self.has_begun = False  # the handlers of atexit may follow
-        if not flushed:
-            raise SystemExit(STATUS)
+        if self.flush():
+            return
+        for stream in sys.stdout, sys.stderr:
+            with contextlib.suppress(AttributeError, OSError, ValueError):
+                stream.flush()
+        os._exit(STATUS)
 
 
 class AfterHandlers:
@@ -96,7 +99,7 @@ class AfterHandlers:
 
     def __del__(self) -> None:
         if not self._process.flush():
-            sys.stderr = FailingStream(sys.stderr)
+            sys.stderr = cast(TextIO, FailingStream(sys.stderr))
 
 
 # By pid. Several threads may submit their first values at once, and must get the same entry.
