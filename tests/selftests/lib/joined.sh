@@ -97,7 +97,7 @@ lose_disk() {
 
 # join_empty HOST FILE [WORD...]: after lose_disk, join whatever the state of the other voters
 join_empty() {
-	ctl "$1" cluster join "${@:2}" journal "$work/disk/$1/$group.journal" replace
+	ctl "$1" cluster join "${@:2}" journal "$work/disk/$1/$group.journal" replace force
 }
 
 # wipe HOST...: likewise, but the configuration is gone too

@@ -5,12 +5,16 @@
 
 static int backup_verify(struct ctl *ctl, int argc, char **argv)
 {
+	bool force = false;
+	struct arg args[] = {
+		{ "force", ARG_FLAG, &force },
+	};
 	struct backup b;
-	int rc = args_path(argc, argv, NULL, 0);
+	int rc = args_path(argc, argv, args, ARRAY_SIZE(args));
 
 	if (rc)
 		return rc;
-	rc = backup_open(&b, *argv, *argv);
+	rc = backup_open_named(&b, *argv, force);
 	if (!rc) {
 		backup_print(&ctl->print, &b);
 		backup_fold(&b);
@@ -26,7 +30,9 @@ static const struct command commands[] = {
 	  "       Write all that is decided into FILE, with the hosts and the key, and verify FILE.\n"
 	  "       stale: if no leader answers, save what this node has, and mark the file.\n"
 	  "       force: replace FILE even if it is the better backup." },
-	{ "verify", backup_verify, "verify FILE" },
+	{ "verify", backup_verify,
+	  "verify FILE [ force ]\n"
+	  "       force: accept FILE although other users can read it." },
 	{ "restore", backup_restore,
 	  "restore FILE [ hosts GROUPFILE ] [ node N [ local ADDR ] ] [ jump N ]\n"
 	  "                       [ timeout MS ] [ force ] [ lossy ]\n"
@@ -34,7 +40,8 @@ static const struct command commands[] = {
 	  "       hosts: take name, hosts and key from a file of \"paxosctl cluster create\".\n"
 	  "       node: this host's node; needed if the file has its public address behind NAT.\n"
 	  "       jump: the first new instance; by default its number comes from the clock.\n"
-	  "       force: restore although another host may still run the old group.\n"
+	  "       force: restore although another host may still run the old group, or other\n"
+	  "       users can read FILE.\n"
 	  "       lossy: let a fifth restore go on although it may lose data." },
 };
 

@@ -12,6 +12,7 @@
 
 #include "file.h"
 #include "util/progress.h"
+#include "util/secret.h"
 #include "state/chain.h"
 #include "types/digest.h"
 
@@ -279,6 +280,13 @@ int backup_open(struct backup *b, const char *path, const char *name)
 	       backup_read_snapshot(b, BACKUP_SESSIONS, &b->sessions) ? :
 	       backup_read_snapshot(b, BACKUP_SNAPSHOT, &b->snapshot) ? :
 	       backup_read_group(b) ? : backup_check_log(b);
+}
+
+/* Like backup_open(), for a file that the operator names. The mode of read-only media is fixed. */
+int backup_open_named(struct backup *b, const char *path, bool force)
+{
+	return backup_open(b, path, path) ? :
+	       secret_check("backup", path, force ? EXPOSURE_WARNED : EXPOSURE_FORCIBLE);
 }
 
 void backup_close(struct backup *b)

@@ -100,6 +100,7 @@ struct backup {
 };
 
 int backup_open(struct backup *b, const char *path, const char *name);
+[[nodiscard]] int backup_open_named(struct backup *b, const char *path, bool force);
 int backup_peek(struct backup *b, const char *path);
 void backup_close(struct backup *b);
 int backup_each(struct backup *b, paxosnl_entry_cb cb, void *data);

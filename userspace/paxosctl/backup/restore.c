@@ -35,7 +35,7 @@ static void restore_keep_encrypt(struct restore *r, const struct stored *other)
 static int restore_take_hosts(struct restore *r, const char *path)
 {
 	struct stored *s = &r->b.group, hosts;
-	const int rc = stored_read_shared(path, &hosts);
+	const int rc = file_read(path, &hosts);
 	size_t i;
 
 	if (!rc) {
@@ -333,7 +333,7 @@ int backup_restore(struct ctl *ctl, int argc, char **argv)
 
 	if (rc)
 		return rc;
-	rc = backup_open(&r.b, *argv, *argv);
+	rc = backup_open_named(&r.b, *argv, r.force);
 	if (!rc && *hosts)
 		rc = restore_take_hosts(&r, hosts);
 	rc = rc ? : restore_run(&r);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "target.h"
+#include "util/secret.h"
 
 #define DRAFT		"~saving"
 #define BESIDE_MAX	9
@@ -85,6 +86,11 @@ int target_open_draft(const char *path, char draft[PATH_MAX], FILE **file)
 		/* On a file system without locks, the other run fails in draft_clear(). */
 		flock(fd, LOCK_EX);
 		if (draft_has_name(fd, draft)) {
+			if (secret_protect(fd, path)) {
+				unlink(draft);
+				close(fd);
+				return EXIT_USAGE;
+			}
 			*file = fdopen(fd, "w");
 			if (*file)
 				return EXIT_DONE;

@@ -66,9 +66,8 @@ static void print_result(struct ctl *ctl, const char *name, uint32_t node, const
 	print_begin(p);
 	print_string(p, "name", "group", name);
 	if (state) {
-		if (node)
-			print_number(p, "node", "node", node);
-		print_string(p, "state", node ? "is" : ", the host is", state);
+		print_number(p, "node", "node", node);
+		print_string(p, "state", "is", state);
 	}
 	if (path)
 		file_print(p, path);
@@ -250,14 +249,14 @@ static int cluster_export(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/* A repeated removal succeeds. But after a typing error, a dead voter must not stay unnoticed. */
-static void warn_unknown(const struct stored *s, const char *host,
-			 const struct paxosnl_address *address)
+/* After a typing error, a dead voter must not stay unnoticed. */
+static int refuse_unknown(const struct stored *s, const char *host,
+			  const struct paxosnl_address *address)
 {
 	char text[ADDRESS_MAX];
 	uint32_t i;
 
-	fail("warning: nothing is removed, because no member of \"%s\" has the %s %s",
+	fail("nothing is removed, because no member of \"%s\" has the %s %s",
 	     s->spec.name, address->family ? "address" : "node id",
 	     address->family ? address_format(address, text) : host);
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
@@ -265,6 +264,7 @@ static void warn_unknown(const struct stored *s, const char *host,
 			fail("node %u is %s", i + 1,
 			     address_format(s->member[i].node ? &s->member[i].address :
 								spec_address(&s->spec), text));
+	return EXIT_REFUSED;
 }
 
 /* The kernel lists a removed voter until a quorum knows of its removal. Returns 0 for no node. */
@@ -278,23 +278,6 @@ static uint32_t listed_node(struct ctl *ctl, const char *name,
 		if (!paxosnl_member_get(ctl->nl, name, node, &member) &&
 		    address_equal(&member.address, address))
 			break;
-	return node;
-}
-
-/* Get the node with @address, if its removal is in force here but not at a quorum; 0 = none. */
-static uint32_t half_removed(struct ctl *ctl, const char *name,
-			     const struct paxosnl_address *address)
-{
-	struct paxosnl_group group;
-	uint32_t node;
-
-	if (paxosnl_group_get(ctl->nl, name, &group) || quorum_knows_voters(ctl, name, &group))
-		return 0;
-	node = listed_node(ctl, name, address);
-	/* A restart of this node forgets the address of a removed voter. */
-	if (!node)
-		fail("warning: no quorum is known to have the last change of \"%s\": if it has removed a host, keep that host's disk",
-		     name);
 	return node;
 }
 
@@ -346,9 +329,14 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 	rc = rc ? : resolve_member(ctl, &s, host, &address);
 	if (rc)
 		return rc;
-	node = host_node(&s, &address) ? : half_removed(ctl, name, &address);
+	node = host_node(&s, &address) ? : listed_node(ctl, name, &address);
+	if (node)
+		former_record(&s, node, &address);
 	if (!node) {
-		warn_unknown(&s, host, &address);
+		/* The command is repeated, or mistyped. Another host may have that id by now. */
+		node = former_find(&s, host, &address);
+		rc = node ? quorum_await_known(ctl, name, now_ms() + timeout) :
+			    refuse_unknown(&s, host, &address);
 	} else if (voters_include(ctl, name, node)) {
 		note_no_quorum(ctl, name);
 		note(ctl, "waiting for the voters to remove node %u", node);
@@ -365,7 +353,7 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 	}
 	rc = rc ? : stored_update(ctl, name);
 	if (!rc)
-		print_result(ctl, name, node, node ? "removed" : "unknown", NULL);
+		print_result(ctl, name, node, "removed", NULL);
 	return rc;
 }
 
@@ -385,12 +373,13 @@ static const struct command commands[] = {
 	  "       encrypt: the values on the network can be read only with the key." },
 	{ "join", cluster_join,
 	  "join { FILE | NAME } [ journal PATH ] [ replace [ overwrite ] [ winner N ] ]\n"
-	  "                        [ node N [ local ADDR ] ] [ wait ] [ alone ] [ timeout MS ]\n"
+	  "                        [ node N [ local ADDR ] ] [ wait ] [ alone ] [ timeout MS ] [ force ]\n"
 	  "       Make a journal, store the configuration, and enable the service. A new group\n"
 	  "       starts when its last host joins. NAME is enough on a host that has the group.\n"
 	  "       journal: the place of a new journal, or the new name of this host's device.\n"
 	  "       replace: give up this host's journal for an empty one. A file is kept under\n"
 	  "       another name. overwrite: a device may be erased for that.\n"
+	  "       force: with \"journal PATH replace\", do not check the other voters.\n"
 	  "       winner: the logs have diverged; give up the snapshots too, for node N's log.\n"
 	  "       wait: wait for the other hosts of a new group. alone: found a group of one.\n"
 	  "       node: this host's node; needed if the file has its public address behind NAT." },

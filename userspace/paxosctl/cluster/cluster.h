@@ -15,12 +15,14 @@
  * struct replacement - the operator's words for "cluster join"
  * @replace: give up the journal
  * @overwrite: even if it is on a device, where it cannot be kept
+ * @force: do not ask whether the other voters can spare the journal
  * @winner: give up the snapshots too, for the log of this node; 0 = the logs are equal
  * @learners: the learners of the group file, bit N - 1 for node N
  */
 struct replacement {
 	bool replace;
 	bool overwrite;
+	bool force;
 	uint32_t winner;
 	uint64_t learners;
 };
@@ -49,6 +51,18 @@ int host_count(int argc, char **argv, const struct arg *args, size_t count);
 int cluster_create(struct ctl *ctl, int argc, char **argv);
 int file_export(struct stored *s, char path[PATH_MAX], uint32_t joining);
 void file_print(struct print *p, const char *path);
+
+/* Read a group file that the operator names. Refuse one whose key other users can read. */
+[[nodiscard]] int file_read(const char *path, struct stored *s);
+
+/* former.c */
+
+/* Remember a member that is about to be removed. An error is printed, and stops nothing. */
+void former_record(const struct stored *s, uint32_t node, const struct paxosnl_address *address);
+
+/* Get the removed node that @host, a node id, names, or else that had @address; 0 = none. */
+uint32_t former_find(const struct stored *s, const char *host,
+		     const struct paxosnl_address *address);
 
 /* await.c */
 
@@ -130,7 +144,7 @@ int adopt_undo(struct ctl *ctl, const char *name, const struct adopted *a);
 /* Refuse unless the other hosts can spare the journal of @s. The caller holds stored_lock(). */
 int others_allow(struct ctl *ctl, const struct stored *s, enum requirement need, uint32_t winner);
 
-/* Likewise for a switch to an empty journal, unless @r has the word "replace". */
+/* Likewise for a switch to an empty journal, unless @r has the word "force". */
 int others_allow_empty(struct ctl *ctl, const struct stored *s, const struct replacement *r);
 
 /* replace.c; the caller holds stored_lock() */

@@ -162,7 +162,7 @@ static bool has_other_voter(const struct stored *s)
 	return false;
 }
 
-/* A node that does not run cannot tell whether the others have a quorum. */
+/* Refuse if this node may have the last copy of the log. Not even "force" skips this check. */
 static int check_spare(struct ctl *ctl, const struct stored *s)
 {
 	const char *name = s->spec.name;
@@ -190,11 +190,34 @@ static int check_spare(struct ctl *ctl, const struct stored *s)
 	return EXIT_REFUSED;
 }
 
+/*
+ * Two working nodes that ask at the same time would each count on the other's journal. So such a
+ * node stops before it asks. The other hosts already see the fault of a node that does not work.
+ */
+static int ask_after_stop(struct ctl *ctl, const struct stored *s, const struct replacement *r)
+{
+	const char *name = s->spec.name;
+	struct paxosnl_group group;
+	bool runs, works;
+	int rc = cluster_find(ctl, name, &group, &runs);
+
+	if (rc || r->force)
+		return rc;
+	works = runs && group.state == PAXOS_STATE_VOTING &&
+		group_cause(ctl->nl, &group) != PAXOS_CAUSE_JOURNAL_HANGS;
+	if (!works)
+		return others_allow_empty(ctl, s, r);
+	rc = group_remove(ctl, name, NULL) ? : others_allow_empty(ctl, s, r);
+	if (rc && !journal_wait_closed(ctl->nl, name, s->spec.journal))
+		stored_start(ctl, name);
+	return rc;
+}
+
 static int check_others(struct ctl *ctl, struct stored *s, const struct replacement *r)
 {
 	if (r->winner)
 		return replace_yield(ctl, s, r->winner);
-	return check_spare(ctl, s) ? : others_allow_empty(ctl, s, r);
+	return check_spare(ctl, s) ? : ask_after_stop(ctl, s, r);
 }
 
 /* A job of the service that hangs on the old disk blocks the jobs for the new one. */

@@ -8,11 +8,22 @@
 #include <sys/random.h>
 
 #include "cluster.h"
+#include "util/secret.h"
 
 void file_print(struct print *p, const char *path)
 {
 	print_break(p);
 	print_string(p, "file", "the file for \"paxosctl cluster join\" is", path);
+}
+
+/* Only its key makes a group file secret. */
+int file_read(const char *path, struct stored *s)
+{
+	const int rc = stored_read_shared(path, s);
+
+	if (rc || s->spec.group.auth != PAXOS_AUTH_KEY)
+		return rc;
+	return secret_check("group file", path, EXPOSURE_REFUSED);
 }
 
 static void default_path(const struct stored *s, char path[PATH_MAX])
@@ -82,7 +93,7 @@ static int file_keep(struct stored *s, const char *path)
 	rc = !have || !want ? EXIT_USAGE : strcmp(have, want) ? fail_exists(path) : EXIT_DONE;
 	free(have);
 	free(want);
-	return rc;
+	return rc ? : secret_check("group file", path, EXPOSURE_REFUSED);
 }
 
 /* With a random id, hosts that hold files of different runs of the command ignore each other. */

@@ -531,7 +531,7 @@ static int read_file_or_name(const char *word, struct stored *s)
 
 	if (strchr(word, '/') || !strcmp(word, "-") || stored_is_hidden(word) ||
 	    (stat(word, &status) ? errno != ENOENT : !S_ISDIR(status.st_mode)))
-		return stored_read_shared(word, s);
+		return file_read(word, s);
 	if (!*word || !stored_exists(word))
 		return fail("there is no file \"%s\", and this host has no group \"%s\"",
 			    word, word);
@@ -548,6 +548,8 @@ static int check_words(const char *name, const struct join *j)
 		return fail("\"overwrite\" and \"winner\" work only with \"replace\"");
 	if (j->words.overwrite && *j->journal)
 		return fail("\"overwrite\" is for the stored journal, so it excludes \"journal\"");
+	if (j->words.force && (!j->words.replace || replaces_in_place(j)))
+		return fail("\"force\" works only with \"journal PATH replace\", and not with \"winner\"");
 	if (replaces_in_place(j) && !stored_exists(name))
 		return fail("this host has no group \"%s\", so there is no journal to replace",
 			    name);
@@ -564,6 +566,7 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 		{ "journal", ARG_PATH, j.journal },
 		{ "replace", ARG_FLAG, &j.words.replace },
 		{ "overwrite", ARG_FLAG, &j.words.overwrite },
+		{ "force", ARG_FLAG, &j.words.force },
 		{ "winner", ARG_U32, &j.words.winner, false, 1, PAXOS_NODE_MAX },
 		{ "node", ARG_U32, &j.node, false, 1, PAXOS_NODE_MAX },
 		{ "local", ARG_TEXT, &j.local, false, 1, ADDRESS_MAX },

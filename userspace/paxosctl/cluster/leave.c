@@ -12,6 +12,8 @@
 #include <unistd.h>
 
 #include "cluster.h"
+#include "config/allow.h"
+#include "config/host.h"
 #include "config/leftover.h"
 #include "group/group.h"
 #include "snapshot/snapshot.h"
@@ -164,9 +166,9 @@ static int erase(struct ctl *ctl, const char *name, bool force)
 		rc = group_remove(ctl, name, group.journal_file);
 	else if (!group_is_gone(error))
 		rc = fail_kernel(ctl->nl, "group \"%s\"", name);
-	return rc ? : delete_journal(ctl, s.spec.journal) ? :
+	return rc ? : allowed_forget(ctl, name) ? : delete_journal(ctl, s.spec.journal) ? :
 	       delete_snapshots(ctl, name, s.spec.group.node, force) ? : stored_remove(name) ? :
-	       stored_unlink(name, STORED_LEAVING);
+	       stored_unlink(name, STORED_FORMER) ? : stored_unlink(name, STORED_LEAVING);
 }
 
 /* If the node still runs, the other hosts may have lost their copies since the checks. */
@@ -243,6 +245,7 @@ int cluster_leave(struct ctl *ctl, int argc, char **argv)
 		rc = EXIT_REFUSED;
 	} else {
 		fail("this host has no group \"%s\"", name);
+		rc = stored_are_for_here(ctl) ? allowed_forget(ctl, name) : EXIT_DONE;
 	}
 	rc = rc ? : leftover_clear(ctl, name);
 	stored_unlock(lock);

@@ -64,7 +64,7 @@ static int refuse(const char *name, const struct others *o, struct objection obj
 		     LOST_MAJORITY,
 		     name);
 	else if (o->need != NEED_ALL)
-		fail("the other voters of \"%s\" are not known to be a working quorum, because node %u %s: fix that first; if this host's device only has a new name, give that with \"journal PATH\"; use \"journal PATH replace\" only if the journal is lost for good; if most journals are, "
+		fail("the other voters of \"%s\" are not known to be a working quorum, because node %u %s: fix that first; if this host's device only has a new name, give that with \"journal PATH\"; only \"journal PATH replace force\" skips this check; if most journals are lost for good, "
 		     LOST_MAJORITY,
 		     name, objection.node, faults[objection.doubt]);
 	else
@@ -222,7 +222,7 @@ int others_allow_empty(struct ctl *ctl, const struct stored *s, const struct rep
 {
 	const bool invited = r->learners & nodes_only(s->spec.group.node);
 
-	if (r->replace || !s->founded)
+	if (r->force || !s->founded)
 		return EXIT_DONE;
 	return others_allow(ctl, s, invited ? NEED_ANY_QUORUM : NEED_QUORUM, 0);
 }

@@ -19,6 +19,8 @@
 #define SIZE_DEFAULT	(1024 * 1024 * 1024)
 #define ID_MAX		(UINT32_MAX - 1)	/* chown() ignores the next number */
 
+static const struct permission only_root = { .mode = 0600 };
+
 /**
  * struct change - the words of one "allow"
  * @kind: the socket
@@ -154,7 +156,7 @@ int allowed_read(const char *name, struct allowed *a)
 {
 	char path[PATH_MAX];
 
-	*a = (struct allowed){ { { .mode = 0600 }, { .mode = 0600 } }, SIZE_DEFAULT };
+	*a = (struct allowed){ .socket = { only_root, only_root }, .size = SIZE_DEFAULT };
 	if (!stored_has(name, STORED_ACCESS))
 		return EXIT_DONE;
 	return batch_each(stored_path(name, STORED_ACCESS, path), allowed_line, a,
@@ -254,6 +256,46 @@ static void allow_end_channels(struct ctl *ctl, const char *name, const struct c
 	else if (error && error != -ENOENT)
 		note(ctl, "other users keep their channels until you restart \"%s\": %s", name,
 		     error == -ENOTTY ? "the module is older than 0.3" : strerror(-error));
+}
+
+static int forget_socket(struct ctl *ctl, const char *name, enum socket_kind kind)
+{
+	struct sockaddr_un address;
+	int error;
+
+	/* A name that makes no valid path has never had sockets. */
+	if (access_address(name, socket_name(kind), &address))
+		return EXIT_DONE;
+	error = permission_apply(address.sun_path, &only_root);
+	if (error && error != -ENOENT)
+		return fail("cannot change \"%s\": %s", address.sun_path, strerror(-error));
+	error = holders_revoke(ctl, name, kind, &only_root);
+	if (error && error != -ENOENT)
+		return fail("cannot close the channels of \"%s\": %s", name, strerror(-error));
+	return EXIT_DONE;
+}
+
+/*
+ * Revoke all permissions of a group that is deleted, so that a later group of that name does not
+ * inherit them. The files go first, as in allow_locked(). Returns an exit code.
+ */
+int allowed_forget(struct ctl *ctl, const char *name)
+{
+	enum socket_kind kind;
+	int lock, rc;
+
+	if (!stored_has(name, STORED_ACCESS) && !stored_has(name, STORED_TRANSFER))
+		return EXIT_DONE;
+	lock = stored_lock(name);
+	if (lock < 0)
+		return EXIT_USAGE;
+	rc = stored_unlink(name, STORED_TRANSFER) ? : stored_unlink(name, STORED_ACCESS);
+	for (kind = SOCKET_WRITE; !rc && kind < SOCKETS; kind++)
+		rc = forget_socket(ctl, name, kind);
+	stored_unlock(lock);
+	if (!rc)
+		note(ctl, "the permissions from \"paxosctl service allow %s\" are revoked", name);
+	return rc;
 }
 
 int service_allow(struct ctl *ctl, int argc, char **argv)

@@ -41,6 +41,7 @@ int permission_apply(const char *path, const struct permission *p);
 int allowed_read(const char *name, struct allowed *a);
 bool allowed_transfer(const char *name);
 void allowed_print(struct print *p, const struct allowed *a);
+[[nodiscard]] int allowed_forget(struct ctl *ctl, const char *name);
 int service_allow(struct ctl *ctl, int argc, char **argv);
 
 /* holder.c */

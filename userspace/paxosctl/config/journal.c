@@ -23,6 +23,7 @@
 
 #include "config.h"
 #include "util/progress.h"
+#include "util/secret.h"
 #include "journal/ring.h"
 
 #define BLOCK		PAXOS_JOURNAL_BLOCK
@@ -332,6 +333,8 @@ static int journal_make(struct journal *j, uint64_t size, bool force)
 		     "another path, or add \"force\" to destroy its content");
 		return EXIT_REFUSED;
 	}
+	if (secret_protect(j->fd, j->path))
+		return EXIT_USAGE;
 	error = journal_format(j, size / BLOCK);
 	progress_end();
 	if (!error)

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "host.h"
+#include "util/secret.h"
 
 #define KEY_TEXT	(2 * PAXOS_KEY_LEN + 1)
 
@@ -254,12 +255,18 @@ static int write_all(int fd, const char *bytes, size_t length)
 }
 
 /* @fd is the result of creating the file @fresh. */
-static int replace_by(const char *path, int fd, const char *fresh, const void *bytes, size_t length)
+static int replace_by(const char *path, int fd, const char *fresh, const void *bytes, size_t length,
+		      bool is_secret)
 {
 	int error;
 
 	if (fd < 0)
 		return fail("cannot write \"%s\": %s", path, strerror(errno));
+	if (is_secret && secret_protect(fd, path)) {
+		close(fd);
+		unlink(fresh);
+		return EXIT_USAGE;
+	}
 	error = write_all(fd, bytes, length);
 	close(fd);
 	if (!error && rename(fresh, path))
@@ -276,12 +283,13 @@ int stored_replace_file(const char *path, const void *bytes, size_t length)
 	char fresh[PATH_MAX + 8];
 
 	snprintf(fresh, sizeof(fresh), "%s~XXXXXX", path);
-	return replace_by(path, mkostemp(fresh, O_CLOEXEC), fresh, bytes, length);
+	return replace_by(path, mkostemp(fresh, O_CLOEXEC), fresh, bytes, length, true);
 }
 
 /* Likewise for a stored file, unless it has this content. The caller holds the lock. */
 int stored_write_file(const char *name, const char *suffix, const void *bytes, size_t length)
 {
+	const bool is_key = !strcmp(suffix, STORED_KEY) || !strcmp(suffix, STORED_OLD_KEY);
 	char path[PATH_MAX], fresh[PATH_MAX];
 	int rc;
 
@@ -294,7 +302,7 @@ int stored_write_file(const char *name, const char *suffix, const void *bytes, s
 		return rc;
 	stored_path(name, FRESH, fresh);
 	return replace_by(path, open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), fresh,
-			  bytes, length);
+			  bytes, length, is_key);
 }
 
 static const char *key_format(const uint8_t key[PAXOS_KEY_LEN], char text[KEY_TEXT])

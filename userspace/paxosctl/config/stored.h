@@ -13,6 +13,7 @@
 #define STORED_LEAVING	".leaving"	/* the configuration, during "cluster leave" */
 #define STORED_ACCESS	".access"
 #define STORED_TRANSFER	".transfer"	/* empty; programs may transfer leadership */
+#define STORED_FORMER	".former"	/* the removed hosts, see cluster/former.c */
 #define STORED_STAMP	".device"	/* see stamp.h */
 #define STORED_KEY	".key"
 #define STORED_OLD_KEY	".key.old"

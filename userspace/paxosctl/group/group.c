@@ -7,7 +7,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "config/stored.h"
+#include "config/allow.h"
+#include "config/host.h"
 #include "group.h"
 #include "health/health.h"
 #include "helper/run.h"
@@ -15,6 +16,7 @@
 #include "recover.h"
 #include "trim/trim.h"
 #include "util/progress.h"
+#include "util/secret.h"
 
 #define MOVE_TIMEOUT	30000u	/* milliseconds to wait until all members know a new address */
 
@@ -23,7 +25,9 @@ static int group_add(struct ctl *ctl, int argc, char **argv)
 	struct group_spec spec = { .name = "" };
 	int rc;
 
-	rc = group_parse(argc, argv, &spec) ? : ctl_open(ctl) ? : group_create(ctl, &spec);
+	rc = group_parse(argc, argv, &spec) ? :
+	     secret_check("key file", spec.key.path, EXPOSURE_REFUSED) ? : ctl_open(ctl) ? :
+	     group_create(ctl, &spec);
 	if (!rc && *spec.journal)
 		rc = group_wait(ctl, spec.name, PAXOS_STATE_READING, &spec.group);
 	if (!rc && ctl->added && json_object_set_new(ctl->added, spec.name, json_true()))
@@ -142,7 +146,8 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 
 	settings_args(&spec, SETTINGS_SET, args, &count);
 	rc = args_group(&argc, &argv, &group->name) ? :
-	     settings_parse(argc, argv, &spec, args, count);
+	     settings_parse(argc, argv, &spec, args, count) ? :
+	     secret_check("key file", spec.key.path, EXPOSURE_REFUSED);
 	if (!rc && path->has_dev && no_dev)
 		rc = fail("\"dev\" and \"nodev\" exclude each other");
 	path->has_dev |= no_dev;
@@ -274,6 +279,8 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 	if (!rc && stored_exists(name))
 		note(ctl, "the next boot adds \"%s\" again, unless you run \"paxosctl service del %s\"",
 		     name, name);
+	else if (!rc && stored_are_for_here(ctl))
+		rc = allowed_forget(ctl, name);
 	return rc;
 }
 

@@ -9,6 +9,7 @@
 
 #include "config/stored.h"
 #include "group.h"
+#include "util/secret.h"
 
 /* Like group_compare(), for the group @name in a file. Fails if "group sync" would refuse it. */
 int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
@@ -178,6 +179,17 @@ static int sync_group(struct ctl *ctl, struct stored *w, bool keep)
 	       quorum_await_known(ctl, want->name, now_ms() + CHANGE_TIMEOUT);
 }
 
+/* A boot runs the command with "keep", and must start the group. */
+static int sync_check_keys(const struct stored *list, bool keep)
+{
+	const enum exposure exposure = keep ? EXPOSURE_WARNED : EXPOSURE_REFUSED;
+	int rc = EXIT_DONE;
+
+	for (; list && !rc; list = list->next)
+		rc = secret_check("key file", list->spec.key.path, exposure);
+	return rc;
+}
+
 /**
  * group_sync - run "paxosctl group sync"
  * @ctl: the context
@@ -202,7 +214,7 @@ int group_sync(struct ctl *ctl, int argc, char **argv)
 	     stored_read_list(*argv, &list, "no group was changed");
 	if (!rc && !list)
 		rc = fail("\"%s\" has no \"group add\"", *argv);
-	rc = rc ? : ctl_open(ctl);
+	rc = rc ? : sync_check_keys(list, keep) ? : ctl_open(ctl);
 	valid = !rc;
 	ctl->added = json_object();
 	for (w = list; w && valid; w = w->next) {

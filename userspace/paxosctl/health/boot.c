@@ -12,6 +12,7 @@
 #include "config/mounts.h"
 #include "helper/run.h"
 #include "journal/ring.h"
+#include "util/secret.h"
 
 /* Times are in ms. */
 #define LASTING		2000	/* an error counts when it comes again after this time */
@@ -142,6 +143,17 @@ static void check_files(struct health *h)
 	fail_quietly(false);
 }
 
+/* The kernel names the file of the key in use, whether the group is stored or not. */
+static void check_key_mode(struct health *h)
+{
+	struct paxosnl_group group;
+
+	if (h->ctl->nl && !paxosnl_group_get(h->ctl->nl, h->name, &group) && group.key_file &&
+	    secret_is_exposed(group.key_file))
+		found_warning(h, IS_KEY_EXPOSED, 0, "other users can access the key file \"%s\"",
+			      group.key_file);
+}
+
 /* The key's path shows that the group was stored. "service del" may have been meant, though. */
 static void check_unstored(struct health *h)
 {
@@ -186,6 +198,7 @@ void check_boot(struct health *h)
 
 	if (h->hidden || (h->stored && stored_is_hidden(h->name)))
 		return check_verdict(h);
+	check_key_mode(h);
 	if (!h->stored)
 		return check_unstored(h);
 	if (service_leaves_alone(h->name))

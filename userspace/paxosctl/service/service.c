@@ -127,7 +127,8 @@ static int service_del(struct ctl *ctl, int argc, char **argv)
 	lock = stored_lock(name);
 	if (lock < 0)
 		return EXIT_USAGE;
-	rc = stored_set_aside(name, STORED_OLD_KEY) ? : stored_unlink(name, STORED_CONF);
+	rc = allowed_forget(ctl, name) ? : stored_set_aside(name, STORED_OLD_KEY) ? :
+	     stored_unlink(name, STORED_FORMER) ? : stored_unlink(name, STORED_CONF);
 	stored_unlock(lock);
 	if (!rc && stored_has(name, STORED_KEY))
 		note(ctl, "the key stays in \"%s\"", stored_path(name, STORED_KEY, path));
@@ -148,7 +149,8 @@ static const struct command commands[] = {
 	  "       Store the configuration and the key of a running group." },
 	{ "del", service_del,
 	  "del GROUP\n"
-	  "       Delete the stored configuration. The group keeps running, and its key stays." },
+	  "       Delete the stored configuration, and revoke the permissions of \"service allow\".\n"
+	  "       The group keeps running, and its key stays." },
 	{ "allow", service_allow,
 	  "allow GROUP [ read ] [ user USER ] [ group USERGROUP ] [ mode OCTAL ]\n"
 	  "                              [ size BYTES ] [ min-size BYTES ] [ keep ]\n"

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "paxosctl.h"
+#include "secret.h"
 #include "text.h"
 
 static bool digit_parse(char digit, uint8_t *value)
@@ -75,6 +76,9 @@ static bool key_find(struct text *t, uint8_t bytes[PAXOS_KEY_LEN])
  * The kernel stores the path, and "group show NAME batch" prints it as part of a "group add"
  * command. The path must be absolute, because that command may be run in another directory.
  *
+ * A boot must go on with a file that others can read, so only a command that takes a key from its
+ * operator calls secret_check().
+ *
  * Return: an exit code.
  */
 int key_read(const char *path, struct key *key)
@@ -93,16 +97,10 @@ int key_read(const char *path, struct key *key)
 	setvbuf(file, NULL, _IONBF, 0);
 	text_begin(&t, file);
 	good = key_find(&t, key->bytes);
-	if (good && !fstat(fileno(file), &status)) {
-		if (status.st_mode & 077)
-			fprintf(stderr,
-				"paxosctl: warning: other users can read key file \"%s\", try \"chmod 600\"; the key is used nevertheless\n",
-				path);
-		if (status.st_uid && status.st_uid != geteuid())
-			fprintf(stderr,
-				"paxosctl: warning: key file \"%s\" belongs to another user, try \"chown root\"; the key is used nevertheless\n",
-				path);
-	}
+	if (good && !fstat(fileno(file), &status) && status.st_uid && status.st_uid != geteuid())
+		fprintf(stderr,
+			"paxosctl: warning: key file \"%s\" belongs to another user, try \"chown root\"; the key is used nevertheless\n",
+			path);
 	fclose(file);
 	text_end(&t);
 	if (t.error)
@@ -130,6 +128,7 @@ int do_genkey(struct ctl *ctl, int argc, char **argv)
 	rc = args_none(argc, argv);
 	if (!rc && ctl->print.json)
 		rc = fail("\"genkey\" prints no JSON, leave out -j");
+	rc = rc ? : secret_protect(fileno(ctl->print.file), "/dev/stdout");
 	if (rc)
 		return rc;
 	if (getentropy(bytes, sizeof(bytes)))
