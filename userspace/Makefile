@@ -86,7 +86,7 @@ lib_sources := $(wildcard $(here)lib/*.c $(here)lib/*/*.c)
 ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
 headers := paxosnl.h paxosnl_requests.h paxos_access.h
-units := paxosd paxos@ paxos-leader@ paxos-snapshot@ paxos-kv@
+units := paxosd paxos@ paxos-leader@ paxos-snapshot@ paxos-kv@ paxos-kv-ports@
 wg_dropins := $(UNITDIR)/wg-quick@.service.d
 
 lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)

@@ -10,13 +10,14 @@ import ssl
 import subprocess
 import sys
 import tempfile
+import time
 import urllib.error
 import urllib.request
 
 import ktap
 from gateway import PATIENCE, Refused
 from ktap import wait_for
-from servers import Background, Etcd, Group, ask, etcdctl_line, is_silent, output, ports
+from servers import Background, Etcd, Group, ask, certify, etcdctl_line, is_silent, output, ports
 
 
 def etcdctl_reads_and_writes():
@@ -142,10 +143,39 @@ def is_compacted(server, revision):
         return error.code == 11
 
 
-def kube_apiserver_works_while_a_host_is_lost():
+def serve_remote_clients(group, home):
+    """As the manual says, with mutual TLS. Return the options for kube-apiserver."""
+    output(["ip", "address", "replace", "192.0.2.1/32", "dev", "lo"])
+    certify(home, "ca")
+    certify(home, "client", "ca")
+    output(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=server",
+            "-addext", "subjectAltName=IP:192.0.2.1", "-keyout", f"{home}/server.key", "-out",
+            f"{home}/server.pem"])
+    urls = [f"https://192.0.2.1:{next(ports)}" for _ in group.servers]
+    for server, url in zip(group.servers, urls):
+        server.start("--listen", url, "--cert", f"{home}/server.pem", "--key", f"{home}/server.key",
+                     "--ca", f"{home}/ca.pem")
+    return ["--etcd-servers", ",".join(urls), "--etcd-cafile", f"{home}/server.pem",
+            "--etcd-certfile", f"{home}/client.pem", "--etcd-keyfile", f"{home}/client.key"]
+
+
+def avoids_a_partitioned_server(api, group):
+    away = group[group.leader() % 3 + 1]
+    group.cut(away.node)
+    # A client connects again when it has been sent away.
+    wait_for(lambda: away.refusals().get("not_ready"))
+    time.sleep(1)
+    for number in range(15):
+        assert api.status("/api/v1/namespaces/default/secrets",
+                          {"metadata": {"name": f"secret-{number}"}}) == 201
+    group.heal(away.node)
+    wait_for(away.is_ready)
+
+
+def kube_apiserver_works_while_a_host_is_partitioned_or_lost():
     if not shutil.which("kube-apiserver"):
         raise ktap.Skip("neither kube-apiserver nor micromamba is in PATH")
-    with Group() as group, tempfile.TemporaryDirectory() as home:
+    with Group(start=False) as group, tempfile.TemporaryDirectory() as home:
         subprocess.run(["openssl", "ecparam", "-genkey", "-name", "prime256v1", "-noout", "-out",
                         f"{home}/key"], check=True)
         with open(f"{home}/tokens", "w") as file:
@@ -153,7 +183,7 @@ def kube_apiserver_works_while_a_host_is_lost():
         port = next(ports)
         api = Kubernetes(port)
         with open(f"{home}/log", "w") as log, Background(
-                ["kube-apiserver", "--etcd-servers", ",".join(s.url for s in group.servers),
+                ["kube-apiserver", *serve_remote_clients(group, home),
                  "--etcd-compaction-interval=3s", "--cert-dir", home, f"--secure-port={port}",
                  "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1",
                  "--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.0.0.0/24",
@@ -163,6 +193,7 @@ def kube_apiserver_works_while_a_host_is_lost():
             wait_for(lambda: server.poll() is not None or
                      api.status("/api/v1/namespaces/default") == 200, 600)
             assert server.poll() is None, open(log.name).read()[-2000:]
+            avoids_a_partitioned_server(api, group)
             begin = api.get("")["metadata"]["resourceVersion"]
             watch = api.open(f"{api.PATH}?watch=1&resourceVersion={begin}")
             names = [f"map-{i:02}" for i in range(25)]
@@ -210,7 +241,7 @@ def kubeadm_finds(group):
 def kubeadm_accepts_the_servers():
     if not shutil.which("kubeadm"):
         raise ktap.Skip("neither kubeadm nor micromamba is in PATH")
-    output(["ip", "address", "add", "192.0.2.1/32", "dev", "lo"])
+    output(["ip", "address", "replace", "192.0.2.1/32", "dev", "lo"])
     with Group() as group:
         assert kubeadm_finds(group) == set()
         group[3].stop()
@@ -221,4 +252,4 @@ def kubeadm_accepts_the_servers():
 ktap.run([etcdctl_reads_and_writes, etcdctl_watch_goes_on_at_another_host,
           etcdctl_lock_and_elect_have_one_holder, etcd3gw_passes_its_tests,
           tooz_passes_its_tests_over_grpc, tooz_passes_its_tests_over_json,
-          kube_apiserver_works_while_a_host_is_lost, kubeadm_accepts_the_servers])
+          kube_apiserver_works_while_a_host_is_partitioned_or_lost, kubeadm_accepts_the_servers])

@@ -18,7 +18,7 @@ from gateway import PATIENCE, Gateway, encode
 from ktap import wait_for
 from raw import connect, post
 from rpc import Rpc
-from servers import Group, ask, events, ports, refuses
+from servers import Group, ask, etcdctl_line, events, output, ports, refuses
 
 UNIT = pathlib.Path(__file__).parents[2] / "userspace/systemd/paxos-kv@.service.in"
 FILES = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
@@ -132,11 +132,13 @@ def puts_at(server):
 
 
 @contextlib.contextmanager
-def failover_group():
+def failover_group(option="--listen", host="192.0.2.1"):
+    """Yield the group, and a second URL of each server. Its clients count as remote by default."""
+    output(["ip", "address", "replace", "192.0.2.1/32", "dev", "lo"])
     with Group(start=False) as group:
-        urls = [f"http://127.0.0.1:{next(ports)}" for _ in group.servers]
+        urls = [f"http://{host}:{next(ports)}" for _ in group.servers]
         for server, url in zip(group.servers, urls):
-            server.launch("--listen-failover", url)
+            server.launch("--insecure", option, url)
         for server in group.servers:
             wait_for(server.is_ready)
         yield group, urls
@@ -170,7 +172,8 @@ def partitioned_server_keeps_watches_and_the_clients_of_its_other_address():
     def health(url):
         return Rpc(url).channel.unary_stream("/grpc.health.v1.Health/Watch")(b"", 2 * PATIENCE)
 
-    with failover_group() as (group, urls), concurrent.futures.ThreadPoolExecutor() as pool:
+    with failover_group("--listen-failover", "127.0.0.1") as (group, urls), \
+            concurrent.futures.ThreadPoolExecutor() as pool:
         group.depose(3)
         ask(group[3], "Put", key=b"a")
         server, alone, states = group[3], Rpc(urls[2]), health(urls[2])
@@ -188,6 +191,21 @@ def partitioned_server_keeps_watches_and_the_clients_of_its_other_address():
         group.heal(3)
         assert all(call.result() for call in calls) and events(watch, 2)
         assert next(states) == SERVING
+
+
+def partitioned_server_greets_a_loopback_client_after_its_other_endpoints():
+    with Group() as group:
+        group.depose(3)
+        ask(group[3], "Put", key=b"a", value=b"old")
+        group.cut(3)
+        wait_for(lambda: group[3].metric("etcd_server_has_leader") == 0)
+        time.sleep(4)
+        urls = ",".join(server.url for server in reversed(group.servers))
+        before = puts_at(group[3])
+        for _ in range(15):
+            output(etcdctl_line(urls, "put", "a", "new"))
+        assert puts_at(group[3]) == before
+        assert group[3].etcdctl("get", "--consistency=s", "a") == "a\nold\n"
 
 
 def own_compactions(server):
@@ -264,6 +282,7 @@ ktap.run([default_limit_carries_8000_connections, clients_that_do_not_read_share
           health_warns_while_clients_are_refused,
           partitioned_server_sends_clients_to_their_other_endpoints,
           partitioned_server_keeps_watches_and_the_clients_of_its_other_address,
+          partitioned_server_greets_a_loopback_client_after_its_other_endpoints,
           own_compaction_is_logged_and_counted,
           settings_of_the_manual_leave_compaction_to_the_client,
           status_shows_what_a_defragment_frees])

@@ -1,17 +1,21 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Debian's Patroni and vip-manager on three hosts, with the manual's commands and a limited login.
+"""Debian's Patroni and vip-manager on three hosts, with the manual's commands.
 
     patroni.py COMMAND...
 
 A host has its own network, name and files, and a node of the sandbox. COMMAND installs the
-packages, see overlay.py. Patroni uses TLS without a client certificate, and the others loopback.
+packages, see overlay.py. The first case runs only those commands. In the second, all clients have a
+limited login. Patroni then uses TLS without a client certificate, and the others loopback.
 """
 
+import contextlib
+import functools
 import glob
 import json
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import time
 
@@ -82,6 +86,14 @@ class Host:
     def run(self, script):
         return output([*self.enter, "bash", "-ec", SYSTEMCTL + script])
 
+    def power_off(self):
+        """The processes of a host are those in its namespace for the host name."""
+        output(["ip", "link", "delete", f"to-{self.name}"])
+        for pid in output(["pgrep", "--ns", str(self.process.pid), "--nslist", "uts"]).split():
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(int(pid), signal.SIGKILL)
+        self.process.wait()
+
     def psql(self, *options):
         return [*self.enter, "setpriv", "--reuid", "postgres", "--regid", "postgres",
                 "--clear-groups", "psql", "-qtAX", *options]
@@ -108,17 +120,21 @@ def manual(version):
             for hosts, command in re.findall(r"^    (all|a)# (.*)", section, re.M)]
 
 
-def fail_over(hosts, version):
-    hosts[0].run(LOGINS)
+def follow_manual(hosts, version, with_login):
     for where, command in manual(version):
         if where == "a":
             wait_for(lambda: slowly(lambda: all(host.ask("SELECT 1") for host in hosts)), 300)
         for host in hosts if where == "all" else hosts[:1]:
             host.run(command)
-            if "dcs.yml" in command:
+            if with_login and "dcs.yml" in command:
                 host.run(ADD_LOGIN)
-            if "createconfig" in command:
+            if with_login and "createconfig" in command:
                 host.run(ADD_TLS.format(node=host.node))
+
+
+def fail_over(hosts, version):
+    hosts[0].run(LOGINS)
+    follow_manual(hosts, version, with_login=True)
     for host in hosts:
         host.run(VIP_MANAGER.format(address=FLOATING, version=version))
     old = wait_for(lambda: next((host for host in hosts if host.is_primary()), None))
@@ -164,20 +180,42 @@ def slowly(condition):
     return condition() or time.sleep(2)
 
 
-def another_host_takes_over_and_no_row_is_lost():
+@functools.cache
+def install():
+    """Return the version of PostgreSQL."""
     overlay.install()
     os.makedirs("/run/postgresql", exist_ok=True)
     output(CERTIFY.split())
-    programs = glob.glob("/usr/lib/postgresql/*/bin/initdb")
     output(["ip", "link", "add", "br0", "up", "type", "bridge"])
+    return max(glob.glob("/usr/lib/postgresql/*/bin/initdb")).split("/")[4]
+
+
+@contextlib.contextmanager
+def three_hosts():
     with Group(port=2379, log_size=None, start=False) as group:
         hosts = [Host(group, node) for node in (1, 2, 3)]
         try:
-            fail_over(hosts, max(programs).split("/")[4])
+            yield hosts
         except Exception:
             for host in hosts:
                 ktap.note(host.run("tail -n 12 /var/log/postgresql/* || :"))
             raise
+        finally:
+            for host in hosts:
+                host.power_off()
 
 
-ktap.run([another_host_takes_over_and_no_row_is_lost])
+def commands_of_the_manual_start_a_database():
+    version = install()
+    with three_hosts() as hosts:
+        follow_manual(hosts, version, with_login=False)
+        assert sum(host.is_primary() for host in hosts) == 1
+
+
+def another_host_takes_over_and_no_row_is_lost():
+    version = install()
+    with three_hosts() as hosts:
+        fail_over(hosts, version)
+
+
+ktap.run([commands_of_the_manual_start_a_database, another_host_takes_over_and_no_row_is_lost])

@@ -14,9 +14,10 @@ import subprocess
 import ktap
 import overlay
 from ktap import wait_for
-from servers import Group, ports
+from servers import Group, output, ports
 
 PROGRAMS = pathlib.Path("/usr/lib/rabbitmq/bin")
+AS_USER = {"user": "rabbitmq", "group": "rabbitmq"}
 CONFIGURATION = """listeners.tcp.default = {port}
 log.console = true
 cluster_formation.peer_discovery_backend = etcd
@@ -43,8 +44,9 @@ class Rabbit(subprocess.Popen):
                 ("ENABLED_PLUGINS_FILE", home / "plugins"), ("LOG_BASE", home / "log"),
                 ("SERVER_ADDITIONAL_ERL_ARGS", "+S 1 +sbwt none +sbwtdcpu none +sbwtdio none"))}}
         self.log = home / "output"
+        output(["chown", "-R", "rabbitmq:", home])
         with open(self.log, "w") as log:
-            super().__init__([PROGRAMS / "rabbitmq-server"], env=self.env, cwd=home,
+            super().__init__([PROGRAMS / "rabbitmq-server"], env=self.env, cwd=home, **AS_USER,
                              stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def __exit__(self, failure, *_):
@@ -60,12 +62,14 @@ class Rabbit(subprocess.Popen):
     def running_nodes(self):
         return sorted(json.loads(subprocess.check_output(
             [PROGRAMS / "rabbitmqctl", "cluster_status", "--formatter", "json"], env=self.env,
-            timeout=300))["running_nodes"])
+            timeout=300, cwd="/", **AS_USER))["running_nodes"])
 
 
 def three_nodes_form_one_cluster():
     overlay.install()
+    output(["usermod", "-aG", "paxos-kv-clients", "rabbitmq"])
     with Group() as group, contextlib.ExitStack() as stack:
+        pathlib.Path(group.dir.name).chmod(0o755)
         rabbits = [stack.enter_context(Rabbit(server)) for server in group.servers]
         wait_for(lambda: all(rabbit.has_started() for rabbit in rabbits), 400)
         names = [rabbit.name for rabbit in rabbits]

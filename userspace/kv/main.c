@@ -35,9 +35,12 @@ static void signal_ready(struct source *source, uint32_t events)
 	(void)events;
 	if (read(source->fd, &info, sizeof(info)) != sizeof(info))
 		return;
-	if (info.ssi_signo != SIGHUP)
+	if (info.ssi_signo != SIGHUP) {
 		stopping = true;
-	else if (options.to.files.cert)
+		return;
+	}
+	owners_load();
+	if (options.to.files.cert)
 		say(tls_load(&options.to.files) ?
 		    "new connections get the new certificates, once these are valid" :
 		    "the old certificates stay in use");
@@ -100,58 +103,52 @@ static void shorten_slice(void)
 		say("cannot shorten the scheduler's slice: %m");
 }
 
-/* An address of IPv4 becomes a mapped one. */
-static struct in6_addr address_of(const struct addrinfo *a)
-{
-	struct in6_addr mapped = { .s6_addr = { [10] = 0xff, 0xff } };
-
-	if (a->ai_family == AF_INET6)
-		return ((const struct sockaddr_in6 *)a->ai_addr)->sin6_addr;
-	mapped.s6_addr32[3] = ((const struct sockaddr_in *)a->ai_addr)->sin_addr.s_addr;
-	return mapped;
-}
-
-/* Returns true if only logins keep strangers out, so that the address must be guarded (U9). */
-static bool check_listener(const struct url *u, bool advertised)
+static enum admission check_listener(const struct url *u, bool advertised)
 {
 	struct addrinfo *list = url_resolve(u, AI_NUMERICHOST);
-	const struct in6_addr a = address_of(list);
-	const bool v4 = IN6_IS_ADDR_V4MAPPED(&a);
-	const bool local = v4 ? a.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&a);
-	const bool exposed = !local && !options.insecure;
+	const bool local = address_is_loopback(list->ai_addr);
+	const bool wildcard = address_is_wildcard(list->ai_addr);
+	const bool needs_certificate = u->tls && options.to.files.ca;
 
 	freeaddrinfo(list);
-	if (exposed && !u->tls)
+	if (!local && !u->tls && !options.insecure)
 		die(EXIT_FAILED,
 		    "other hosts could read and change all keys at %s: use https, or --insecure",
 		    u->text);
-	if (advertised && (v4 ? !a.s6_addr32[3] : IN6_IS_ADDR_UNSPECIFIED(&a)))
+	if (advertised && wildcard)
 		die(EXIT_FAILED, "clients cannot connect to %s: add --advertise URL", u->text);
-	return exposed && !options.to.files.ca;
+	if (options.insecure || needs_certificate)
+		return ADMIT_ALL;
+	return local ? ADMIT_ALLOWED_USERS : ADMIT_NONE;
 }
 
 /* Returns the URL of the last listener, with its real port. */
 static const char *listen_all(void)
 {
 	static char real[SERVER_TEXT_MAX + 1];
-	const struct url *u, *end = options.listen + options.listeners;
-	bool guarded[LISTENERS_MAX];
-	struct addrinfo *address;
+	enum admission admission[LISTENERS_MAX];
+	bool reserved[LISTENERS_MAX] = { false };
+	size_t i;
 
-	for (u = options.listen; u < end; u++)
-		guarded[u - options.listen] =
-			check_listener(u, u == end - 1 && !options.server.url);
+	for (i = 0; i < options.listeners; i++)
+		admission[i] = check_listener(&options.listen[i],
+					      i == options.listeners - 1 && !options.server.url);
+	ports_reserve(options.listen, options.listeners, reserved);
 	if (options.to.files.cert && !tls_serve(&options.to.files))
 		exit(EXIT_FAILED);
-	for (u = options.listen; u < end; u++) {
-		const size_t i = (size_t)(u - options.listen);
+	owners_load();
+	for (i = 0; i < options.listeners; i++) {
+		const struct url *u = &options.listen[i];
+		const unsigned int port = conn_listen(u, (struct listener_options){
+			.admission = admission[i],
+			.fails_over = options.fails_over[i],
+			.is_reserved = reserved[i],
+		});
 
-		address = url_resolve(u, AI_NUMERICHOST);
 		snprintf(real, sizeof(real), "%.*s:%u", (int)(strrchr(u->text, ':') - u->text),
-			 u->text, conn_listen(address, u, guarded[i], options.fails_over[i]));
-		freeaddrinfo(address);
+			 u->text, port);
 		say("listening on %s", real);
-		if (guarded[i])
+		if (admission[i] == ADMIT_NONE)
 			say("%s answers only probes while logins are off", real);
 	}
 	return real;
@@ -217,6 +214,9 @@ int main(int argc, char **argv)
 	switch (options.task) {
 	case SERVE:
 		serve();
+		break;
+	case KEEP_PORTS:
+		ports_keep(options.server.group, notify_ready);
 		break;
 	case SET:
 		admin_set(&options.to, &options.settings);

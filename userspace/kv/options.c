@@ -24,18 +24,21 @@ static const char usage[] =
 	"       paxos-kv --export URL [TARGET] [CLIENT]\n"
 	"       paxos-kv --check FILE [--skip-hash-check]\n"
 	"       paxos-kv --reset-root GROUP [--password-file FILE]\n"
+	"       paxos-kv --keep-ports GROUP\n"
 	"\n"
 	"Serve etcd's v3 API from a group, or send a command to a running server.\n"
 	"\n"
 	"  --listen URL                 up to 8 times; default " DEFAULT_URL "\n"
-	"  --listen-failover URL        like --listen, but without a quorum the server sends\n"
-	"                               gRPC clients to their other endpoints\n"
+	"  --listen-failover URL        like --listen, but without a quorum the server sends even\n"
+	"                               loopback clients of gRPC to their other endpoints\n"
 	"  --advertise URL              for MemberList; default: the last --listen\n"
 	"  --name NAME                  for MemberList; default: the host's name\n"
 	"  --data DIR                   default /var/lib/paxos-kv/GROUP\n"
 	"  --cert FILE --key FILE       for https; renewed files are taken at once\n"
 	"  --ca FILE                    clients of https need a certificate of this authority\n"
-	"  --insecure                   let in other hosts without https, or while logins are off\n"
+	"  --crl FILE                   refuse the certificates that this list revokes\n"
+	"  --insecure                   let in all users and hosts while logins are off, and\n"
+	"                               other hosts without https\n"
 	"  --max-connections N          default 8192\n"
 	"  --progress-interval SECONDS  for watches with progress_notify; default 600\n"
 	"  --token-idle SECONDS         for which a login lasts after its last use; default 3600\n"
@@ -52,11 +55,11 @@ static const char usage[] =
 
 enum id {
 	O_LISTEN, O_ADVERTISE, O_NAME, O_DATA, O_INSECURE, O_CONNECTIONS, O_PROGRESS, O_ETCD,
-	O_TOKEN_TTL, O_TOKEN_IDLE, O_FAILOVER,
+	O_TOKEN_TTL, O_TOKEN_IDLE, O_FAILOVER, O_CRL,
 	O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
 	O_USER, O_PASSWORD, O_FROM_USER, O_FROM_PASSWORD,
 	O_TO_CERT, O_TO_KEY, O_TO_CA, O_TO_USER, O_TO_PASSWORD, O_SKIP_HASH,
-	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_EXPORT, O_RESET_ROOT, O_CHECK,
+	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_EXPORT, O_RESET_ROOT, O_CHECK, O_KEEP_PORTS,
 	O_HELP, O_VERSION, OPTIONS,
 };
 
@@ -79,6 +82,7 @@ static const struct {
 	[O_CERT] = { "cert", true, SERVE | CLIENT },
 	[O_KEY] = { "key", true, SERVE | CLIENT },
 	[O_CA] = { "ca", true, SERVE | CLIENT },
+	[O_CRL] = { "crl", true, SERVE },
 	[O_ENDPOINT] = { "endpoint", true, CLIENT },
 	[O_FROM_CERT] = { "from-cert", true, IMPORT },
 	[O_FROM_KEY] = { "from-key", true, IMPORT },
@@ -100,6 +104,7 @@ static const struct {
 	[O_EXPORT] = { "export", true, EXPORT },
 	[O_RESET_ROOT] = { "reset-root", true, RESET_ROOT },
 	[O_CHECK] = { "check", true, CHECK },
+	[O_KEEP_PORTS] = { "keep-ports", true, KEEP_PORTS },
 	[O_HELP] = { "help" },
 	[O_VERSION] = { "version" },
 };
@@ -113,7 +118,7 @@ static const struct {
 	{ "t", O_TOKEN_TTL }, { "to", O_TOKEN_TTL }, { "tok", O_TOKEN_TTL },
 	{ "toke", O_TOKEN_TTL }, { "token", O_TOKEN_TTL }, { "token-", O_TOKEN_TTL },
 	{ "l", O_LISTEN }, { "li", O_LISTEN }, { "lis", O_LISTEN }, { "list", O_LISTEN },
-	{ "liste", O_LISTEN },
+	{ "liste", O_LISTEN }, { "k", O_KEY }, { "ke", O_KEY },
 };
 
 static int64_t number_of(const char *name, const char *text, int64_t min, int64_t max, bool size)
@@ -276,6 +281,9 @@ static void parse_server(struct options *o, const char *const *given)
 	o->to.files = files_of(given, O_CERT, tls);
 	if (tls && !given[O_CERT])
 		die(EXIT_FAILED, "a URL with https needs --cert and --key");
+	if (given[O_CRL] && !given[O_CA])
+		die(EXIT_FAILED, "--crl needs --ca");
+	o->to.files.crl = given[O_CRL];
 	if (given[O_ADVERTISE])
 		url_parse(&advertised, "--advertise", given[O_ADVERTISE]);
 	if (given[O_NAME])
@@ -314,6 +322,10 @@ void options_parse(struct options *o, int argc, char **argv)
 	if (o->task == SERVE) {
 		o->server.group = argv[optind];
 		return parse_server(o, given);
+	}
+	if (o->task == KEEP_PORTS) {
+		o->server.group = given[O_KEEP_PORTS];
+		return;
 	}
 	o->file.skips_hash = given[O_SKIP_HASH];
 	if (o->task == CHECK) {

@@ -3,14 +3,13 @@
 #define KV_OPTIONS_H
 
 #include "admin/client.h"
+#include "net/ports.h"
 #include "server/server.h"
-
-#define LISTENERS_MAX	8
 
 /* Bits, so that an option can belong to several. */
 enum command {
 	SERVE = 1, SET = 2, SHOW = 4, IMPORT = 8, DROP_IMPORT = 16, RESET_ROOT = 32, CHECK = 64,
-	EXPORT = 128,
+	EXPORT = 128, KEEP_PORTS = 256,
 };
 
 struct options {

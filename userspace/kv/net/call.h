@@ -43,6 +43,7 @@ struct identity {
 	uint64_t cluster;
 	struct token_life life;
 	enum guard guard;
+	enum error refusal;	/* of the guard, while logins are off */
 };
 
 struct call {
@@ -58,6 +59,7 @@ struct call {
 	uint8_t client_version;		/* 1 + N for version 3.N of etcd's API, 0 = not known */
 	bool needs_leader;
 	bool wants_websocket;
+	bool from_web_page;		/* a browser has sent it, with an Origin */
 	struct identity identity;
 	uint64_t deadline;		/* 0 = none */
 	size_t body_length;		/* 0 = not known */

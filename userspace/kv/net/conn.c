@@ -12,6 +12,7 @@
 #include "refusal.h"
 
 #define GREETING_TIME	(30 * SECOND)
+#define HEAD_START	(SECOND / 2)	/* well within the two seconds that etcdctl waits */
 #define KEEPALIVE_TIME	30	/* seconds of silence until TCP asks whether the client lives */
 #define DEAD_TIME	120000	/* ms for which a client may leave data unacknowledged */
 #define HTTP2_PREFACE	"PRI "
@@ -25,7 +26,8 @@ struct listener {
 	struct source source;
 
 	SLIST_ENTRY(listener) link;
-	bool tls, guarded, fails_over;
+	struct listener_options options;
+	bool tls;
 };
 
 static enum readiness readiness;
@@ -192,10 +194,31 @@ static void conn_close(struct conn *c)
 	free(c);
 }
 
+static bool needs_guard(const struct conn *c)
+{
+	if (c->admission == ADMIT_ALLOWED_USERS)
+		return !owner_is_allowed(c->owner);
+	return c->admission == ADMIT_NONE;
+}
+
+/* A client on loopback may be an operator who needs this very server, so it is not sent away. */
+static void admit(struct conn *c, const struct listener *l, const union ip_address *client)
+{
+	c->admission = l->options.admission;
+	if (c->admission == ADMIT_ALLOWED_USERS) {
+		c->owner = owner_of_peer(c->source.fd);
+		owners_refresh();
+	}
+	c->guarded = needs_guard(c);
+	c->fails_over = l->options.fails_over || !address_is_loopback(&client->any);
+}
+
 static void listener_ready(struct source *source, uint32_t events)
 {
 	const struct listener *l = container_of(source, struct listener, source);
-	const int fd = accept4(source->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+	union ip_address client;
+	socklen_t length = sizeof(client);
+	const int fd = accept4(source->fd, &client.any, &length, SOCK_NONBLOCK | SOCK_CLOEXEC);
 
 	(void)events;
 	if (fd < 0) {
@@ -203,21 +226,19 @@ static void listener_ready(struct source *source, uint32_t events)
 		if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM)
 			loop_watch(source, 0);
 	} else {
-		struct conn *c = conn_open(fd, l->tls);
-
-		c->guarded = l->guarded;
-		c->fails_over = l->fails_over;
+		admit(conn_open(fd, l->tls), l, &client);
 	}
 }
 
-unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bool guarded,
-			 bool fails_over)
+unsigned int conn_listen(const struct url *u, struct listener_options options)
 {
+	struct addrinfo *address = url_resolve(u, AI_NUMERICHOST);
 	const int fd = socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	struct listener *l = allocate(sizeof(*l));
 	struct sockaddr_in6 bound;
 	socklen_t length = sizeof(bound);
 
+	set_option(fd, SOL_SOCKET, SO_REUSEPORT, options.is_reserved);
 	/* The connections inherit these options. */
 	set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
 	set_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
@@ -230,10 +251,13 @@ unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bo
 	if (fd < 0 || bind(fd, address->ai_addr, address->ai_addrlen) || listen(fd, SOMAXCONN) ||
 	    getsockname(fd, (struct sockaddr *)&bound, &length))
 		die(EXIT_FAILED, "cannot listen on %s: %m", u->text);
+	freeaddrinfo(address);
+	if (options.admission == ADMIT_ALLOWED_USERS && !owners_are_known(fd))
+		say("cannot identify the users at %s, so all of them need a login: %s", u->text,
+		    "load the kernel module tcp_diag");
 	l->source = (struct source){ .fd = fd, .ready = listener_ready };
 	l->tls = u->tls;
-	l->guarded = guarded;
-	l->fails_over = fails_over;
+	l->options = options;
 	SLIST_INSERT_HEAD(&listeners, l, link);
 	loop_watch(&l->source, EPOLLIN);
 	/* The port has the same place in the addresses of both families. */
@@ -298,13 +322,22 @@ void conns_set_readiness(enum readiness new)
 	if (new == readiness)
 		return;
 	readiness = new;
-	for (c = LIST_FIRST(&conns); c; c = LIST_NEXT(c, link))
+	for (c = LIST_FIRST(&conns); c; c = LIST_NEXT(c, link)) {
+		if (readiness == READY_FOR_ALL)
+			c->held_until = 0;
 		conn_touch(c);
+	}
 }
 
 bool conn_is_served(const struct conn *c)
 {
 	return readiness >= (c->fails_over ? READY_FOR_ALL : READY_WITHOUT_QUORUM);
+}
+
+void conn_hold_greeting(struct conn *c)
+{
+	if (readiness < READY_FOR_ALL)
+		c->held_until = clock_now() + HEAD_START;
 }
 
 bool conns_are_busy(bool or_may_be)
@@ -318,17 +351,35 @@ bool conns_are_busy(bool or_may_be)
 	return false;
 }
 
+/* A client that has lost its permission must lose its streams, too. */
+static void recheck_permission(struct conn *c)
+{
+	const bool guarded = needs_guard(c);
+
+	if ((guarded && !c->guarded) || (c->tls && tls_fail_if_revoked(c->tls))) {
+		c->broken = true;
+		conn_touch(c);
+	}
+	c->guarded = guarded;
+}
+
 void conns_tick(uint64_t now)
 {
 	struct listener *l;
 	struct conn *c;
 
 	seats_tick(now);
+	owners_refresh();
 	for (l = SLIST_FIRST(&listeners); l; l = SLIST_NEXT(l, link))
 		loop_watch(&l->source, EPOLLIN);
 	for (c = LIST_FIRST(&conns); c; c = LIST_NEXT(c, link)) {
 		if (c->charged)
 			free_empty_buffers(c);
+		recheck_permission(c);
+		if (c->held_until && now >= c->held_until) {
+			c->held_until = 0;
+			conn_touch(c);
+		}
 		if (c->deadline && now > c->deadline) {
 			refusal_note(c->ending ? REFUSED_UNREAD : REFUSED_GREETING, c, NULL);
 			c->broken = true;

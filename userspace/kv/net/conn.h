@@ -4,6 +4,7 @@
 
 #include "lane.h"
 #include "loop.h"
+#include "owner.h"
 #include "seat.h"
 #include "tls.h"
 #include "url.h"
@@ -24,6 +25,15 @@ struct protocol {
 	void (*close)(struct conn *c);
 };
 
+/* The clients that an address serves without a login. The others are guarded (U9, U10). */
+enum admission { ADMIT_ALL, ADMIT_ALLOWED_USERS, ADMIT_NONE };
+
+struct listener_options {
+	enum admission admission;
+	bool fails_over;	/* also for clients on loopback */
+	bool is_reserved;	/* see ports.c */
+};
+
 struct conn {
 	struct source source;
 
@@ -32,6 +42,8 @@ struct conn {
 	const struct protocol *protocol;	/* NULL = the first bytes have not arrived */
 	void *state;				/* of the protocol */
 	char host[64], port[6];			/* of the client */
+	enum admission admission;		/* of its listener */
+	uid_t owner;				/* of the client, with ADMIT_ALLOWED_USERS */
 	struct seat seat;
 	unsigned int calls;
 	uint64_t idle_since;			/* 0 = it had a call after the last tick */
@@ -46,6 +58,7 @@ struct conn {
 	size_t unsent;				/* memory for the output of its calls */
 	unsigned int streams;			/* its calls that are streams */
 	uint64_t deadline;			/* for the first request, 0 = none */
+	uint64_t held_until;			/* no greeting before then, 0 = none */
 	uint64_t read_in;			/* the last tick in which a call has sent */
 	uint64_t heard_at;			/* and in which a long request had input */
 	uint64_t served_in;			/* see server/reads.c */
@@ -56,7 +69,7 @@ struct conn {
 	bool paused;				/* the protocol wants no input */
 	bool held_back;				/* its only call waits for a lane */
 	bool guarded;				/* only logins keep strangers out (U9) */
-	bool fails_over;			/* it has come to a --listen-failover */
+	bool fails_over;			/* it is sent away without a quorum */
 	bool stays;				/* its client has no other server to go to */
 };
 
@@ -66,8 +79,7 @@ enum readiness { READY_FOR_NONE, READY_WITHOUT_QUORUM, READY_FOR_ALL };
 extern const struct protocol http1, http2;
 
 /* Returns the port. Ends the process if the address is taken. */
-unsigned int conn_listen(const struct addrinfo *address, const struct url *u, bool guarded,
-			 bool fails_over);
+unsigned int conn_listen(const struct url *u, struct listener_options options);
 /* Takes a connected socket that does not block. */
 struct conn *conn_open(int fd, bool tls);
 void conn_touch(struct conn *c);
@@ -80,6 +92,8 @@ void conns_flush(void);
 void conns_set_readiness(enum readiness new);
 /* If not, the server sends a client of gRPC to the other servers. */
 bool conn_is_served(const struct conn *c);
+/* Without a quorum, gives the other endpoints of a new client time to greet it first. */
+void conn_hold_greeting(struct conn *c);
 /* Is a call under way that is no stream? With @or_may_be, each client of gRPC counts. */
 bool conns_are_busy(bool or_may_be);
 void conns_tick(uint64_t now);

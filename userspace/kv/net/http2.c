@@ -303,6 +303,7 @@ static void http2_open(struct conn *c)
 	c->seat.insists = true;
 	if (!conn_is_served(c))
 		refusal_note(REFUSED_NOT_READY, c, NULL);
+	conn_hold_greeting(c);
 	s->conn = c;
 	c->state = s;
 	if (nghttp2_session_server_new3(&s->h2, callbacks, s, options, &pool) ||
@@ -328,7 +329,7 @@ static bool http2_input(struct conn *c, struct bytes b)
  */
 static bool may_speak(struct session *s)
 {
-	s->invited |= conn_is_served(s->conn) && s->conn->seat.address;
+	s->invited |= conn_is_served(s->conn) && s->conn->seat.address && !s->conn->held_until;
 	if (s->invited && !conn_is_served(s->conn) && !s->conn->stays && !s->dismissed)
 		s->dismissed = !nghttp2_submit_shutdown_notice(s->h2);
 	return s->invited || s->had_call;

@@ -117,6 +117,8 @@ void call_header(struct call *c, struct bytes name, struct bytes value)
 		c->body_length = body_length_of(value);
 	} else if (bytes_are(name, "sec-websocket-key")) {
 		c->wants_websocket = true;
+	} else if (bytes_are(name, "origin")) {
+		c->from_web_page = true;
 	}
 }
 

@@ -10,10 +10,13 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "revocation.h"
 #include "tls.h"
 
 /* The last word does for this side's certificate what ignore_key_usage() does for the peer's. */
 #define PRIORITIES	"-VERS-TLS1.0:-VERS-TLS1.1:%DEBUG_ALLOW_KEY_USAGE_VIOLATIONS"
+
+#define ISSUERS_MAX	16	/* above a peer's certificate; a cycle of authorities ends there */
 
 /* The tags of DER for the strings that Go takes in a name. */
 enum { DER_UTF8 = 12, DER_NUMERIC = 18, DER_PRINTABLE, DER_T61, DER_IA5 = 22, DER_BMP = 30 };
@@ -38,6 +41,7 @@ struct tls {
 	char *peer_name, *escaped_name;
 	gnutls_typed_vdata_st expected;	/* the purpose or the host of the peer's certificate */
 	unsigned int faults;		/* of that certificate */
+	struct buffer chain;		/* a certificate_id for it, and for each of its issuers */
 	int fd;
 	int error;	/* of GnuTLS */
 	bool established;
@@ -47,7 +51,7 @@ struct tls {
 static struct credentials *latest;
 static struct credentials *upcoming;	/* replace these once they are valid */
 static const struct tls_files *served;	/* NULL = this is no server with TLS */
-static uint8_t tried[crypto_generichash_BYTES];	/* the hash of its certificate and key */
+static struct revocations revoked_by_ca, revoked_by_crl;	/* in those two files */
 
 static void credentials_put(struct credentials *c)
 {
@@ -199,6 +203,36 @@ static bool trust_authority(struct credentials *c, const char *path, struct byte
 	return rc > 0;
 }
 
+static bool take_revocations(struct revocations *r, const char *path, struct bytes text)
+{
+	const int rc = revocations_parse(r, text);
+
+	if (rc)
+		say("cannot use the revocation list %s, which must be in PEM or DER: %s", path,
+		    gnutls_strerror(rc));
+	return !rc;
+}
+
+static bool read_crl(const char *path)
+{
+	gnutls_datum_t file;
+	bool taken;
+
+	if (!read_file("revocation list", path, &file))
+		return false;
+	taken = take_revocations(&revoked_by_crl, path, (struct bytes){ file.data, file.size });
+	gnutls_free(file.data);
+	return taken;
+}
+
+static bool take_ca_revocations(const char *path, struct bytes text)
+{
+	if (has_crl_in_pem(text))
+		return take_revocations(&revoked_by_ca, path, text);
+	revocations_free(&revoked_by_ca);
+	return true;
+}
+
 /* Takes the authority of @earlier, unless that is NULL. */
 static bool read_authority(struct credentials *c, const char *path,
 			   const struct credentials *earlier)
@@ -230,7 +264,8 @@ static bool load(const struct tls_files *files, const struct credentials *earlie
 	if (gnutls_certificate_allocate_credentials(&c->gnutls))
 		die(EXIT_FAILED, "no memory for certificates");
 	if ((files->cert && !read_identity(c, files)) ||
-	    (files->ca && !read_authority(c, files->ca, earlier))) {
+	    (files->ca && !read_authority(c, files->ca, earlier)) ||
+	    !take_ca_revocations(files->ca, buffer_bytes(&c->authority))) {
 		credentials_put(c);
 		return false;
 	}
@@ -265,33 +300,63 @@ static void hash_file(crypto_generichash_state *state, const char *path)
 	gnutls_free(pem.data);
 }
 
-/* Since the last call. The times of a file are too coarse to tell two writes apart. */
+/* Compares with @hash, and updates it. The times of a file are too coarse to tell writes apart. */
+static bool have_changed(const char *const *paths, size_t count, uint8_t *hash)
+{
+	uint8_t before[crypto_generichash_BYTES];
+	crypto_generichash_state state;
+	size_t i;
+
+	crypto_generichash_init(&state, NULL, 0, sizeof(before));
+	for (i = 0; i < count; i++) {
+		if (is_special(paths[i]))
+			return false;
+		hash_file(&state, paths[i]);
+	}
+	memcpy(before, hash, sizeof(before));
+	crypto_generichash_final(&state, hash, sizeof(before));
+	return memcmp(before, hash, sizeof(before));
+}
+
+/* Both tell of the time since their last call. */
 static bool identity_has_changed(void)
 {
-	crypto_generichash_state state;
-	uint8_t before[sizeof(tried)];
+	static uint8_t hash[crypto_generichash_BYTES];
+	const char *const paths[] = { served->cert, served->key };
 
-	if (is_special(served->cert) || is_special(served->key))
-		return false;
-	memcpy(before, tried, sizeof(tried));
-	crypto_generichash_init(&state, NULL, 0, sizeof(tried));
-	hash_file(&state, served->cert);
-	hash_file(&state, served->key);
-	crypto_generichash_final(&state, tried, sizeof(tried));
-	return memcmp(before, tried, sizeof(tried));
+	return have_changed(paths, ARRAY_SIZE(paths), hash);
+}
+
+static bool crl_has_changed(void)
+{
+	static uint8_t hash[crypto_generichash_BYTES];
+
+	return served->crl && have_changed(&served->crl, 1, hash);
 }
 
 bool tls_serve(const struct tls_files *files)
 {
 	served = files;
 	identity_has_changed();
-	return tls_load(files);
+	crl_has_changed();
+	return tls_load(files) && (!files->crl || read_crl(files->crl));
+}
+
+static void renew_crl(void)
+{
+	if (read_crl(served->crl))
+		say("the revocation list %s has changed: it names %zu certificates", served->crl,
+		    revoked_by_crl.count);
+	else
+		say("the old revocation list stays in use until its file changes again");
 }
 
 void tls_renew(void)
 {
 	if (upcoming && upcoming->begins <= time(NULL))
 		take_upcoming();
+	if (served && crl_has_changed())
+		renew_crl();
 	if (!served || !identity_has_changed())
 		return;
 	if (load(served, upcoming ? : latest))
@@ -335,6 +400,66 @@ static unsigned int faults_under(struct tls *t, gnutls_certificate_credentials_t
 	return faults;
 }
 
+static int note_certificate(struct tls *t, gnutls_x509_crt_t cert)
+{
+	return certificate_identify(cert, buffer_extend(&t->chain, sizeof(struct certificate_id)));
+}
+
+/* A peer need not send the intermediate authorities that this side has in its file. */
+static int note_with_issuers(struct tls *t, gnutls_x509_crt_t cert)
+{
+	int rc = note_certificate(t, cert);
+	gnutls_x509_crt_t issuer;
+	unsigned int i;
+
+	for (i = 0; !rc && i < ISSUERS_MAX && !gnutls_x509_crt_check_issuer(cert, cert); i++) {
+		if (gnutls_certificate_get_issuer(t->credentials->gnutls, cert, &issuer, 0))
+			break;
+		cert = issuer;
+		rc = note_certificate(t, cert);
+	}
+	return rc;
+}
+
+static int note_chain(struct tls *t)
+{
+	unsigned int length = 0, i;
+	const gnutls_datum_t *chain = gnutls_certificate_get_peers(t->session, &length);
+	gnutls_x509_crt_t cert;
+	int rc = 0;
+
+	for (i = 0; !rc && i < length; i++) {
+		rc = gnutls_x509_crt_init(&cert);
+		if (rc)
+			break;
+		rc = gnutls_x509_crt_import(cert, &chain[i], GNUTLS_X509_FMT_DER) ? :
+		     note_with_issuers(t, cert);
+		gnutls_x509_crt_deinit(cert);
+	}
+	return rc;
+}
+
+static bool is_revoked(const struct tls *t)
+{
+	const struct certificate_id *ids = (const struct certificate_id *)t->chain.data;
+	size_t i;
+
+	for (i = 0; i < t->chain.length / sizeof(*ids); i++)
+		if (revocations_have(&revoked_by_ca, &ids[i]) ||
+		    revocations_have(&revoked_by_crl, &ids[i]))
+			return true;
+	return false;
+}
+
+bool tls_fail_if_revoked(struct tls *t)
+{
+	if (t->error || !is_revoked(t))
+		return false;
+	t->faults = GNUTLS_CERT_INVALID | GNUTLS_CERT_REVOKED;
+	t->error = GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR;
+	return true;
+}
+
 /* Unless key ids tell them apart, GnuTLS tries one authority of a name, and Go tries each. */
 static int verify_peer(gnutls_session_t session)
 {
@@ -348,6 +473,10 @@ static int verify_peer(gnutls_session_t session)
 		if (!(faults & (GNUTLS_CERT_SIGNER_NOT_FOUND | GNUTLS_CERT_SIGNATURE_FAILURE)))
 			t->faults = faults;
 	}
+	if (!t->faults && note_chain(t))
+		t->faults = GNUTLS_CERT_INVALID;
+	if (!t->faults && is_revoked(t))
+		t->faults = GNUTLS_CERT_INVALID | GNUTLS_CERT_REVOKED;
 	return gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, c->gnutls) ? :
 	       t->faults ? GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR : 0;
 }
@@ -432,6 +561,7 @@ void tls_close(struct tls *t)
 		return;
 	gnutls_deinit(t->session);
 	credentials_put(t->credentials);
+	buffer_free(&t->chain);
 	free(t->peer_name);
 	free(t->escaped_name);
 	free(t);

@@ -10,6 +10,7 @@
 struct tls_files {
 	const char *cert, *key;
 	const char *ca;		/* a server then demands a certificate of this authority */
+	const char *crl;	/* of a server, may be DER; the file @ca may have further lists */
 };
 
 struct tls;
@@ -18,7 +19,7 @@ struct tls;
 bool tls_load(const struct tls_files *files);
 /* The first load of a server. @files must last. */
 bool tls_serve(const struct tls_files *files);
-/* Takes the server's certificate and key if they have changed and are good, but no authority. */
+/* Takes the server's certificate and key if they have changed and are good, and its @crl. */
 void tls_renew(void);
 /* Of the certificate that new connections get. Returns false if there is none. */
 bool tls_served_dates(time_t *begins, time_t *ends);
@@ -35,6 +36,8 @@ int tls_write(struct tls *t, struct buffer *plain);
 void tls_goodbye(struct tls *t);
 /* The common name in the verified certificate of a client, or NULL. @t may be NULL. */
 const char *tls_peer_name(const struct tls *t, bool escaped);
+/* Returns true, and fails the session, if a list has revoked its peer since the handshake. */
+bool tls_fail_if_revoked(struct tls *t);
 /* The session has failed, and not only because the connection has ended. */
 bool tls_has_refused(const struct tls *t);
 /* Returns a text from malloc(). */

@@ -52,3 +52,30 @@ bool url_is_loopback(const char *text)
 	return !fnmatch("*://127.*[0-9]:*", text, 0) || !fnmatch("*://localhost:*", text, 0) ||
 	       strstr(text, "://[::1]:") || strstr(text, "://[::ffff:127.");
 }
+
+/* An address of IPv4 becomes a mapped one. */
+static struct in6_addr as_ipv6(const struct sockaddr *address)
+{
+	struct in6_addr mapped = { .s6_addr = { [10] = 0xff, 0xff } };
+
+	if (address->sa_family == AF_INET6)
+		return ((const struct sockaddr_in6 *)address)->sin6_addr;
+	mapped.s6_addr32[3] = ((const struct sockaddr_in *)address)->sin_addr.s_addr;
+	return mapped;
+}
+
+bool address_is_loopback(const struct sockaddr *address)
+{
+	const struct in6_addr a = as_ipv6(address);
+
+	if (IN6_IS_ADDR_V4MAPPED(&a))
+		return a.s6_addr[12] == IN_LOOPBACKNET;
+	return IN6_IS_ADDR_LOOPBACK(&a);
+}
+
+bool address_is_wildcard(const struct sockaddr *address)
+{
+	const struct in6_addr a = as_ipv6(address);
+
+	return IN6_IS_ADDR_V4MAPPED(&a) ? !a.s6_addr32[3] : IN6_IS_ADDR_UNSPECIFIED(&a);
+}

@@ -13,11 +13,19 @@ struct url {
 	char port[6];
 };
 
+union ip_address {
+	struct sockaddr any;
+	struct sockaddr_in v4;
+	struct sockaddr_in6 v6;
+};
+
 /* Ends the process unless @text is http[s]://HOST:PORT. */
 void url_parse(struct url *u, const char *option, const char *text);
 /* Ends the process if the host is not known. The caller calls freeaddrinfo(). */
 struct addrinfo *url_resolve(const struct url *u, int flags);
 /* @text may be malformed. No name is looked up. */
 bool url_is_loopback(const char *text);
+bool address_is_loopback(const struct sockaddr *address);
+bool address_is_wildcard(const struct sockaddr *address);
 
 #endif /* KV_URL_H */

@@ -14,9 +14,11 @@ static void verify(struct call *call)
 		token_verify(id, call->lane == LANE_RENEWAL);
 }
 
+/* U11: a browser shows its certificate for any page, but a page has to know a token. */
 static const char *certified_name(const struct call *call, bool escaped)
 {
-	const char *name = call->identity.token ? NULL : tls_peer_name(call->conn->tls, escaped);
+	const bool counts = !call->identity.token && !call->from_web_page;
+	const char *name = counts ? tls_peer_name(call->conn->tls, escaped) : NULL;
 
 	return name && strlen(name) <= NAME_LONGEST ? name : NULL;
 }
@@ -35,7 +37,11 @@ void caller_begin(struct call *call, enum guard guard)
 		call->identity.name = text_of("%s", name);
 	if (escaped && strcmp(name, escaped))
 		call->identity.escaped = text_of("%s", escaped);
-	call->identity.guard = call->conn->guarded ? guard : GUARD_NONE;
+	call->identity.guard = call->conn->guarded || call->from_web_page ? guard : GUARD_NONE;
+	if (call->conn->admission == ADMIT_NONE)
+		call->identity.refusal = ERR_GUARDED;
+	else
+		call->identity.refusal = call->from_web_page ? ERR_WEB_PAGE : ERR_LOCAL_USER;
 }
 
 void caller_note_request(struct call *call)
@@ -80,7 +86,7 @@ enum error call_check(struct call *call, right_cb right, const void *request)
 	Kv__Caller caller;
 
 	if (!server.store->logins.enabled)
-		return guard ? ERR_GUARDED : ERR_NONE;
+		return guard ? call->identity.refusal : ERR_NONE;
 	who = caller_of(call, &caller);
 	if (guard == GUARD_LOGIN)
 		error = rights_check(server.store, who, right_login, NULL);
@@ -115,7 +121,7 @@ static void recheck(struct call *call)
 	/* U9. The store may only be behind, so the client may ask again. */
 	if (call->is_stream && call->identity.guard && !server.store->logins.enabled) {
 		call->closes = true;
-		call_end(call, CODE_UNAVAILABLE, "%s", error_text(ERR_GUARDED));
+		call_end(call, CODE_UNAVAILABLE, "%s", error_text(call->identity.refusal));
 		job_end(call);
 	}
 	if (call->job && call->job->recheck && !call->ended)

@@ -168,12 +168,13 @@ static void guard_decided(struct call *call, const void *request)
 		metrics_serve(call);
 }
 
-/* U9: these two pages are no probes. */
+/* U9: these two pages are no probes, but each local user may read them (U10). */
 static void serve_guarded(struct call *call)
 {
 	struct arena none = { NULL };
 
-	caller_begin(call, path_is(call, "/version", NULL) ? GUARD_LOGINS_ON : GUARD_LOGIN);
+	if (call->conn->admission == ADMIT_NONE)
+		caller_begin(call, path_is(call, "/version", NULL) ? GUARD_LOGINS_ON : GUARD_LOGIN);
 	if (call->identity.guard == GUARD_LOGIN && call->identity.is_basic)
 		scrape_serve(call);
 	else if (call_guard_is_in_doubt(call))
