@@ -18,6 +18,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import unquote
 
+import local_client
 import paxos
 
 Answer = tuple[int, dict[str, Any]]
@@ -150,7 +151,10 @@ class Request(BaseHTTPRequestHandler):
     def serve(self) -> None:
         try:
             key = unquote(self.path.encode('latin-1')[1:], errors='strict')
-            status, body = self.get(key) if self.command == 'GET' else self.put(key)
+            if refusal := local_client.refusal(self):
+                status, body = 403, {'error': refusal}
+            else:
+                status, body = self.get(key) if self.command == 'GET' else self.put(key)
         except ValueError as error:
             status, body = 400, {'error': str(error)}
         except paxos.NoResult as error:

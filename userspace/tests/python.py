@@ -17,6 +17,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import textwrap
@@ -967,6 +968,38 @@ def test_sqlite_keeps_text_as_text_and_refuses_bad_input():
     assert second.process.wait() == 1 and 'another process' in second.errors.read_text()
     b.process.terminate()
     assert b.process.wait() == 0
+
+
+def test_sqlite_refuses_web_pages_and_other_users():
+    def put(key, header='', user=os.geteuid(), host='127.0.0.1', closes=False):
+        """Return whether the key is written. The server is paused while the client sends."""
+        own = os.geteuid()
+        os.seteuid(user)
+        client = socket.socket(socket.AF_INET6 if ':' in host else socket.AF_INET)
+        os.seteuid(own)
+        with client:
+            a.process.send_signal(signal.SIGSTOP)
+            client.connect((host, port))
+            client.sendall(f'PUT /{key} HTTP/1.0\r\n{header}Content-Length: 13\r\n\r\n'
+                           '{"value": ""}'.encode())
+            if closes:
+                client.close()
+                time.sleep(0.3)  # the socket shows root once its FIN is acknowledged
+            a.process.send_signal(signal.SIGCONT)
+            if closes:
+                time.sleep(0.5)
+            else:
+                client.recv(1)
+        return a.ask(key)[0] == 200
+
+    a = Replica(1)
+    port = int(a.said.read_text().split()[-1])
+    assert put('own', f'Host: localhost:{port}\r\n') and put('mapped', host='::ffff:127.0.0.1')
+    assert not put('page', 'Origin: http://www.example.org\r\n')
+    assert not put('rebound', f'Host: www.example.org:{port}\r\n')
+    assert not put('closed', closes=True)
+    has_all_users = not os.geteuid() and '4294967295' in Path('/proc/self/uid_map').read_text()
+    assert not has_all_users or not put('stranger', user=4000)
 
 
 def test_sqlite_resumes_or_catches_up_by_snapshot():
