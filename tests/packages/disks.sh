@@ -8,7 +8,7 @@
 
 make_old_root() {
 	make_root && make_clone "${releases[-1]}" && follow_readme &&
-		apt_inside install needrestart wireguard-tools &&
+		apt_inside install etcd-client needrestart wireguard-tools &&
 		in_clone 'mkdir /srv/old; cp build/deb/*.deb /srv/old'
 }
 
@@ -30,7 +30,7 @@ unpack_old_root() {
 drop_modules() {
 	# shellcheck disable=SC2016	# the chroot expands it
 	inside bash -ec 'cd /lib/modules/$(uname -r)/kernel
-		modprobe -S $(uname -r) -aD virtio_{pci,net,rng} loop wireguard paxos |
+		modprobe -S $(uname -r) -aD virtio_{pci,net,rng} loop wireguard tcp_diag paxos |
 			sed -n "s,^insmod .*/kernel/\([^ ]*\).*,\1,p" >/tmp/needed
 		find drivers fs net -type f | grep -vxFf /tmp/needed | grep -v autofs | xargs rm
 		depmod $(uname -r)'
@@ -60,7 +60,7 @@ write_disk() {
 install_today() {
 	apt_inside purge paxos-dkms paxosctl libpaxosnl0 libpaxosnl-dev python3-paxos &&
 		make_clone tree && follow_readme && mkdir -p "$logs/new" &&
-		cp "$root"/root/paxos/build/deb/paxos{-dkms,ctl}_*.deb \
+		cp "$root"/root/paxos/build/deb/paxos{-dkms,-kv,ctl}_*.deb \
 			"$root"/lib/modules/*/updates/dkms/paxos.ko "$logs/new"
 }
 
