@@ -63,6 +63,7 @@ struct paxos_timing {
  * @key: the key, PAXOS_KEY_LEN bytes; NULL = datagrams are not authenticated ("auth none")
  * @key_file: path that the key was read from, NULL = unknown
  * @encrypt: true if the node is to send and take only encrypted datagrams
+ * @plaintext: true if it opts out; with neither, it begins to encrypt when all members can
  * @journal: true if the group has a journal
  * @journal_fd: file descriptor of the journal in the calling process
  * @journal_file: path of the journal, NULL = unknown
@@ -90,6 +91,7 @@ struct paxos_group_params {
 	const u8 *key;
 	const char *key_file;
 	bool encrypt;
+	bool plaintext;
 	bool journal;
 	u32 journal_fd;
 	const char *journal_file;

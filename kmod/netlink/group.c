@@ -243,6 +243,7 @@ static int get_params(struct genl_info *info, struct paxos_group_params *params)
 	params->quorum_fast = quorum_fast;
 	params->fast = nla_get_flag(attrs[PAXOS_A_GROUP_FAST]);
 	params->encrypt = attrs[PAXOS_A_GROUP_ENCRYPT] && nla_get_u32(attrs[PAXOS_A_GROUP_ENCRYPT]);
+	params->plaintext = attrs[PAXOS_A_GROUP_ENCRYPT] && !params->encrypt;
 	return error;
 }
 

@@ -371,7 +371,9 @@ static int put_encryption(struct sk_buff *skb, const struct paxos_core *core)
 	struct paxos_encryption e;
 
 	paxos_encryption_survey(core, &e);
-	if ((core->config.encrypt && nla_put_u32(skb, PAXOS_A_GROUP_ENCRYPT, 1)) ||
+	if ((!e.undecided && nla_put_u32(skb, PAXOS_A_GROUP_ENCRYPT, core->config.encrypt)) ||
+	    (e.awaited && paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_ENCRYPT_AWAITED, e.awaited)) ||
+	    (e.due && nla_put_flag(skb, PAXOS_A_GROUP_ENCRYPT_DUE)) ||
 	    (e.missing && paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_ENCRYPT_MISSING, e.missing)) ||
 	    (e.differs && paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_ENCRYPT_DIFFERS, e.differs)) ||
 	    (e.unable && paxos_nlmsg_put_u64(skb, PAXOS_A_GROUP_ENCRYPT_UNABLE, e.unable)))

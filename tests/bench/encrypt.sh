@@ -60,7 +60,7 @@ encrypt_begin() {
 
 # secret_options WAY: the options of "group add"
 secret_options() {
-	[ "$1" = encrypt ] && echo 'key /tmp/key encrypt' || echo 'key /tmp/key'
+	[ "$1" = encrypt ] && echo 'key /tmp/key encrypt' || echo 'key /tmp/key plaintext'
 }
 
 # secret_row WAY NODES BYTES OUTSTANDING

@@ -94,9 +94,9 @@ group_scenes() {
 
 # follower_group KIND: run the scenes of that kind on a new group
 follower_group() {
-	local joined_options=() rc=0
+	local joined_traffic=plaintext rc=0
 
-	[ "$1" != encrypt ] || joined_options=(encrypt)
+	[ "$1" != encrypt ] || joined_traffic=encrypt
 	[ "$1" != long ] || local -x VALUE_BYTES=4096
 	disk_us=$write_us joined_prepare && latency_prepare disks && group_scenes "$1" &&
 		paxosctl -j -n n1 leader show g1 | jq -e '.[0].node == 1' >&2 || rc=1

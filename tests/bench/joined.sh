@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# joined-*: the group that "cluster join" sets up, with a key, journals and the service. The disks
-# answer at once, and node 1 leads. NAME_run prints the row NAME.
+# joined-*: the group that "cluster join" sets up, with a key, journals and the service, but with
+# "plaintext". The disks answer at once, and node 1 leads. NAME_run prints the row NAME.
 
 joined_options=()	# for "cluster create"
+joined_traffic=plaintext	# or "encrypt"
 voters=(1 2 3)
 
 # joined_host NODE COMMAND...: run a command with the directories of a node
@@ -17,7 +18,7 @@ joined_prepare() {
 	network ${#voters[@]} "${MTU:?}" && disk_ms=0 disks_begin ${#voters[@]} &&
 		mkdir -p /tmp/joined &&
 		paxosctl cluster create g1 "${voters[@]/#/10.0.0.}" file /tmp/joined/hosts \
-			"${joined_options[@]}" >&2
+			"$joined_traffic" "${joined_options[@]}" >&2
 }
 
 joined_start() {

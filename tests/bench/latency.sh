@@ -146,7 +146,7 @@ latency-cached_run() {
 memory_scene() {
 	local rc=0
 
-	auth='key /tmp/key' groups 3 1 &&
+	auth='key /tmp/key plaintext' groups 3 1 &&
 		scene "$4" ip netns exec n1 load paxos-volatile 3 "${@:1:3}" g1 || rc=1
 	groups_end 3 1
 	return $rc

@@ -65,7 +65,7 @@ level_groups() {
 	local before rc=0
 
 	paxos-key_begin
-	before=$(memory) && auth='key /tmp/key' groups 3 "$2" &&
+	before=$(memory) && auth='key /tmp/key plaintext' groups 3 "$2" &&
 		ip netns exec n1 timeout 600 level groups "$2" >/tmp/run &&
 		level_row "$1" "$2" groups $(($(memory) - before)) </tmp/run || rc=1
 	groups_end 3 "$2"

@@ -48,7 +48,7 @@ channel-sizes_run() {
 	local size rc=0
 
 	paxos-key_begin
-	auth='key /tmp/key' groups 3 1 log-size 67108864 || rc=1
+	auth='key /tmp/key plaintext' groups 3 1 log-size 67108864 || rc=1
 	for size in 1024 1025 {1056..2048..32}; do
 		[ $rc -eq 0 ] &&
 			ip netns exec n1 timeout 600 load paxos-volatile 3 "$size" 1 60 g1 || rc=1
@@ -71,7 +71,7 @@ app_begin() {
 
 	export PAXOS_STATE_DIR=/tmp/state
 	paxos-key_begin
-	auth='key /tmp/key' groups 3 1 trim after-snapshot "${@:2}" || return
+	auth='key /tmp/key plaintext' groups 3 1 trim after-snapshot "${@:2}" || return
 	for i in 1 2 3; do
 		at $i paxosctl leader run g1
 		at $i paxosctl snapshot run g1
@@ -148,7 +148,7 @@ socket_run() {
 	# "app" reads the idle time from this file.
 	chmod 444 /proc/timer_list
 	paxos-key_begin
-	auth='key /tmp/key' groups 3 1 trim after-snapshot || rc=1
+	auth='key /tmp/key plaintext' groups 3 1 trim after-snapshot || rc=1
 	for i in 1 2 3; do
 		PAXOS_CONFIG_DIR=/tmp/state/etc$i PAXOS_RUN_DIR=/tmp/state/run$i \
 			at $i paxosctl service run

@@ -36,7 +36,7 @@ paxos-key_begin() {
 paxos-key_row() {
 	local row
 
-	row=$(auth='key /tmp/key' paxos-volatile_row "$@") &&
+	row=$(auth='key /tmp/key plaintext' paxos-volatile_row "$@") &&
 		jq -c '.system = "paxos-key" | .auth = "key"' <<<"$row"
 }
 
@@ -79,7 +79,7 @@ paxos-nodelay_begin() {
 paxos-nodelay_row() {
 	local rc=0
 
-	auth='key /tmp/key' journalled "$1" 16 &&
+	auth='key /tmp/key plaintext' journalled "$1" 16 &&
 		ip netns exec n1 timeout 600 load paxos-volatile "$1" "$2" "$3" \
 			"$(count 1000 "$3")" g1 >/tmp/run &&
 		jq -c '.system = "paxos-nodelay" | .auth = "key"' /tmp/run || rc=1

@@ -418,6 +418,184 @@ static void long_datagrams_have_the_length_of_the_probe(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->longest, 1448);
 }
 
+#define SWITCH_MS	(PAXOS_ENCRYPT_GRACE_MS + 4 * PAXOS_HELLO_MS)
+
+/* The node comes back with a release that switches by itself. */
+static void upgrade(struct cluster *c, u8 id, bool able)
+{
+	c->node[id - 1]->down = false;
+	cluster_restart(c, id);
+	start_node(c, id, able);
+	cluster_core(c, id)->config.release.features |= PAXOS_FEATURE_WILLING;
+}
+
+/* The nodes in @nodes have such a release. */
+static struct cluster *upgraded_group(struct kunit *test, u64 nodes)
+{
+	struct cluster *c = new_group(test, ALL, 0);
+	u8 id;
+
+	for (id = 1; id <= 3; id++)
+		if (nodes & paxos_node_bit(id))
+			cluster_core(c, id)->config.release.features |= PAXOS_FEATURE_WILLING;
+	cluster_pass(c, 3 * PAXOS_HELLO_MS);
+	return c;
+}
+
+static u64 nodes_with_the_setting(struct cluster *c)
+{
+	u64 nodes = 0;
+	u8 id;
+
+	for (id = 1; id <= 3; id++)
+		if (cluster_core(c, id)->config.encrypt)
+			nodes |= paxos_node_bit(id);
+	return nodes;
+}
+
+/* Health must not fail meanwhile. */
+static void pass_without_difference(struct cluster *c, u32 ms)
+{
+	u32 i;
+	u8 id;
+
+	for (i = 0; i < ms; i += 50) {
+		cluster_pass(c, 50);
+		for (id = 1; id <= 3; id++)
+			KUNIT_ASSERT_EQ(c->test, survey(c, id).differs, 0);
+	}
+}
+
+static void switch_waits_for_the_last_release(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, 0x3);
+
+	pass_without_difference(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), 0);
+	KUNIT_EXPECT_EQ(test, survey(c, 1).awaited, 0x4);
+	KUNIT_EXPECT_FALSE(test, survey(c, 1).due);
+	upgrade(c, 3, true);
+	pass_without_difference(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), ALL);
+}
+
+static void switch_encrypts_before_it_sets_and_loses_no_datagram(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, ALL);
+
+	KUNIT_EXPECT_TRUE(test, survey(c, 1).due);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), 0);
+	c->in_clear = 0;
+	pass_without_difference(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, c->in_clear, 0);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), ALL);
+}
+
+static void switch_waits_for_the_cipher(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, 0x3);
+
+	upgrade(c, 3, false);
+	pass_without_difference(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), 0);
+	KUNIT_EXPECT_EQ(test, survey(c, 1).awaited, 0x4);
+	KUNIT_EXPECT_EQ(test, survey(c, 3).awaited, 0x4);
+	cluster_core(c, 3)->config.release.features |= PAXOS_FEATURE_ENCRYPT;
+	pass_without_difference(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), ALL);
+}
+
+static void report_of_a_member_that_has_just_failed_does_not_count(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, 0x3);
+
+	c->node[1]->down = true;
+	upgrade(c, 3, true);
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	KUNIT_EXPECT_FALSE(test, survey(c, 1).due);
+	cluster_pass(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), 0);
+	KUNIT_EXPECT_EQ(test, survey(c, 1).awaited, 0x2);
+}
+
+static void opt_out_of_one_node_stops_the_switch(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, 0x3);
+
+	/* Node 1 still has the earlier report of node 2. */
+	KUNIT_ASSERT_EQ(test, set_encrypt(c, 2, false), 0);
+	upgrade(c, 3, true);
+	pass_without_difference(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), 0);
+	KUNIT_EXPECT_EQ(test, survey(c, 1).awaited, 0x2);
+	KUNIT_EXPECT_FALSE(test, survey(c, 2).undecided);
+	KUNIT_ASSERT_EQ(test, set_encrypt(c, 2, true), 0);
+	cluster_pass(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), ALL);
+}
+
+static void opt_out_after_the_switch_is_a_difference(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, ALL);
+
+	cluster_pass(c, SWITCH_MS);
+	KUNIT_ASSERT_EQ(test, set_encrypt(c, 2, false), 0);
+	cluster_pass(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), 0x5);
+	KUNIT_EXPECT_EQ(test, survey(c, 1).differs, 0x2);
+	KUNIT_EXPECT_EQ(test, survey(c, 2).differs, 0x5);
+}
+
+static void begun_switch_ends_although_hosts_fail(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, ALL);
+
+	/* Only node 1 has stored the setting when node 3 fails and node 2 restarts. */
+	KUNIT_ASSERT_EQ(test, set_encrypt(c, 1, true), 0);
+	c->node[2]->down = true;
+	upgrade(c, 2, true);
+	cluster_pass(c, 2 * PAXOS_HELLO_MS);
+	KUNIT_EXPECT_TRUE(test, survey(c, 2).due);
+	c->node[0]->down = true;
+	cluster_pass(c, SWITCH_MS);
+	upgrade(c, 3, true);
+	cluster_pass(c, 2 * SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), ALL);
+}
+
+static void switch_ends_despite_loss(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, 0x3);
+
+	c->drop_every = 4;
+	upgrade(c, 3, true);
+	pass_without_difference(c, 5 * SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), ALL);
+}
+
+static void group_switches_only_when_it_has_a_key(struct kunit *test)
+{
+	struct cluster *c = cluster_new(test, 3);
+	u8 id;
+
+	c->cipher = cluster_cipher(test);
+	for (id = 1; id <= 3; id++) {
+		cluster_core(c, id)->config.release.features =
+			PAXOS_FEATURE_ENCRYPT | PAXOS_FEATURE_WILLING;
+		cluster_add_members(c, id, 0);
+	}
+	cluster_pass(c, 1100);
+	KUNIT_ASSERT_EQ(test, cluster_init(c, 1), 0);
+	for (id = 1; id <= 3; id++) {
+		cluster_pass(c, SWITCH_MS);
+		KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), 0);
+		KUNIT_EXPECT_EQ(test, survey(c, 3).awaited, 0);
+		KUNIT_ASSERT_EQ(test, cluster_rekey(c, id, 9, false), 0);
+	}
+	cluster_pass(c, SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), ALL);
+}
+
 static struct kunit_case cipher_cases[] = {
 	KUNIT_CASE(example_matches_the_documentation),
 	KUNIT_CASE(changed_short_or_foreign_message_is_refused),
@@ -435,6 +613,15 @@ static struct kunit_case cipher_cases[] = {
 	KUNIT_CASE(key_changes_in_an_encrypted_group),
 	KUNIT_CASE(full_messages_fit_the_smallest_mtu),
 	KUNIT_CASE(long_datagrams_have_the_length_of_the_probe),
+	KUNIT_CASE(switch_waits_for_the_last_release),
+	KUNIT_CASE(switch_encrypts_before_it_sets_and_loses_no_datagram),
+	KUNIT_CASE(switch_waits_for_the_cipher),
+	KUNIT_CASE(report_of_a_member_that_has_just_failed_does_not_count),
+	KUNIT_CASE(opt_out_of_one_node_stops_the_switch),
+	KUNIT_CASE(opt_out_after_the_switch_is_a_difference),
+	KUNIT_CASE(begun_switch_ends_although_hosts_fail),
+	KUNIT_CASE(switch_ends_despite_loss),
+	KUNIT_CASE(group_switches_only_when_it_has_a_key),
 	{ }
 };
 

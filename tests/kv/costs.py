@@ -94,7 +94,7 @@ def atomic_steps():
 
 
 def large_values():
-    with Group(2, log_size=None) as group:
+    with Group(2, log_size=None, words=["plaintext"]) as group:
         fill(group[1], 100_000, 2300)
         lose_store(group, 1)
         most = Start(group[1], 600).heap
@@ -117,7 +117,7 @@ def resuming_watches():
                                            for n in range(5000 + first, 5300, 10)))
             crowd.read_until(lambda call: call.keys == 30)
 
-    with Group(1) as group, Etcd() as etcd:
+    with Group(1, words=["plaintext"]) as group, Etcd() as etcd:
         for server in (group[1], etcd):
             fill(Rpc(server.url), 5300, 2048)
         row("300 watches resume over 5,000 changes, against etcd, ms", cost(group[1], resume),

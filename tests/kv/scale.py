@@ -43,7 +43,7 @@ def time_start(server, size):
 
 def rebuild(size):
     """Return the time, the three servers' CPU time and the new one's heap, for each byte."""
-    group = Group(log_size="128M")
+    group = Group(log_size="128M", words=["plaintext"])
     # An unprivileged program may save only 1 GiB in a sandbox, which has no "service allow".
     group.line.remove("unprivileged")
     with group:

@@ -756,8 +756,10 @@ attribute-sets:
         checks:
           max: 1
         doc: >-
-          With 1, this node sends and takes only encrypted datagrams. Absent in a reply
-          means 0. The members take the setting for stored, so store it first.
+          With 1, this node sends and takes only encrypted datagrams. The members take the
+          setting for stored, so store it first. With 0, the node opts out of encryption.
+          A node with a key and with neither value takes 1 by itself, 5 s after all members
+          have reported that they can and want to encrypt.
       -
         name: encrypt-missing
         type: u64
@@ -856,6 +858,16 @@ attribute-sets:
         name: scrub-waited
         type: u64
         doc: Time in ms for which the scrub has waited for its present read, absent if it has none.
+      -
+        name: encrypt-awaited
+        type: u64
+        doc: >-
+          If this node has a key and no value for encrypt, the nodes that keep it from
+          encrypting, itself included. Absent if there are none.
+      -
+        name: encrypt-due
+        type: flag
+        doc: This node is about to take encrypt by itself. Store the setting now.
   -
     name: member
     name-prefix: paxos-a-member-
@@ -1650,6 +1662,8 @@ operations:
             - journal-unreadable
             - journal-repairs
             - scrub-waited
+            - encrypt-awaited
+            - encrypt-due
       dump:
         reply: *group-reply
     -

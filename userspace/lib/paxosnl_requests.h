@@ -1259,10 +1259,12 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
  * @public_address: address at which the members reach this node, if NAT translates it to the local
  *	address; family 0 = none, and not valid. It changes only in a call that has the local
  *	address and "force", and the local address as its value removes it. Since version 0.3.
- * @has_encrypt: @encrypt is valid; in a reply, only if that is true. Since version 0.4.
+ * @has_encrypt: @encrypt is valid. Otherwise a node with a key begins to encrypt when the group has
+ *	been founded, and all members have reported version 0.9 and the cipher. Since version 0.4.
  * @encrypt: this node sends and takes only encrypted datagrams. In a running group, each member
  *	must be able to encrypt, unless the call has "force"; the error is -EPROTONOSUPPORT. The
- *	members take the setting for stored, so store it before the call.
+ *	members take the setting for stored, so store it before the call. False opts out of
+ *	encryption.
  * @spare: zero
  * @scrub: ms between two scrubs, from PAXOS_SCRUB_MIN to PAXOS_SCRUB_MAX, or PAXOSNL_PATH_NO_SCRUB;
  *	0 = not valid. Since version 0.8.

@@ -61,8 +61,8 @@ static int node_start(struct net *net, struct netlink_ext_ack *extack)
 	const struct paxos_group_params params = {
 		.id = GROUP_ID, .name = config.name, .node = net->id, .local = node_address(net),
 		.role = PAXOS_ROLE_VOTER, .log_size = config.log_size, .key = key, .journal = true,
-		.trimming = { config.trim_policy, config.keep }, .encrypt = config.encrypt,
-		.scrub = &net->scrub,
+		.trimming = { config.trim_policy, config.keep }, .scrub = &net->scrub,
+		.encrypt = !config.plaintext, .plaintext = config.plaintext,
 	};
 	int error = paxos_group_add(&net->home, &params, extack);
 	struct paxos_addr addr;

@@ -85,6 +85,7 @@ static void each_setting_prints_as_it_was_read(void)
 	static const char * const lines[] = {
 		"group add g id 1 node 2 local 10.0.0.2:9 dev eth0 dscp 46 fwmark 0x1f journal \"/a b\" auth none learner manual-return window 3 window-bytes 40000 log-size 5000000000 heartbeat 6 timeout 20 30 trim keep 0 quorum 1 4 quorum 2 2 fast quorum fast 5\n",
 		"group add g id 1 node 2 local [fd00::2]:9 dev \"a#\" volatile key \"/k\" trim auto\n",
+		"group add g id 1 node 2 local 10.0.0.2:9 volatile key \"/k\" fast #:plaintext\n",
 	};
 	char text[512], **argv;
 	FILE *file;
@@ -259,6 +260,31 @@ static void rename_file(const char *from, const char *to)
 	check(!rename(stored_path("demo", from, path[0]), stored_path("demo", to, path[1])));
 }
 
+static void opt_out_has_its_own_file_until_encrypt_is_stored(void)
+{
+	char path[PATH_MAX];
+
+	store_demo();
+	path_set_encrypt(&s.spec.path, false);
+	check(!stored_write(&s) && !stored_read("demo", &back));
+	check(path_is_plaintext(&back.spec.path));
+	check(!stored_parse(stored_path("demo", STORED_CONF, path), &back));
+	check(!back.spec.path.has_encrypt);
+	path_set_encrypt(&s.spec.path, true);
+	check(!stored_write(&s) && !stored_has("demo", STORED_PLAINTEXT));
+	path_set_encrypt(&s.spec.path, false);
+	check(!stored_write(&s) && !stored_remove("demo") && !count_files());
+}
+
+static void opt_out_of_a_deleted_group_is_not_inherited(void)
+{
+	store_demo();
+	path_set_encrypt(&s.spec.path, false);
+	check(!stored_write(&s) && !stored_unlink("demo", STORED_CONF));
+	store_demo();
+	check(!stored_read("demo", &back) && !back.spec.path.has_encrypt && !stored_remove("demo"));
+}
+
 static void configuration_is_read_without_its_key(void)
 {
 	store_demo();
@@ -417,6 +443,8 @@ int main(void)
 	run(stored_node_gives_the_group_file_back);
 	run(failed_write_keeps_the_old_file);
 	run(lock_lasts_until_the_outer_unlock);
+	run(opt_out_has_its_own_file_until_encrypt_is_stored);
+	run(opt_out_of_a_deleted_group_is_not_inherited);
 	run(configuration_is_read_without_its_key);
 	run(killed_writers_leave_nothing);
 	run(interrupted_removal_is_finished);

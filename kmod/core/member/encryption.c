@@ -5,16 +5,105 @@
  *
  * A node without the setting takes both forms, and encrypts while a member that is up has it. So
  * the hosts can change one by one, in both directions.
+ *
+ * A node that has neither the setting nor opted out is undecided. It switches in three steps:
+ *
+ * - When all members are up and have announced that they are ready, it encrypts what it sends. An
+ *   announcement may be old, so it asks them again.
+ * - When all have answered, the switch is due. The service stores the setting and sets it.
+ * - If no program has done so after PAXOS_ENCRYPT_GRACE_MS, the node takes the setting itself.
+ *
+ * The switch is also due once any member has made it, whoever has failed since.
  */
 
 #include "encryption.h"
 #include "replica/rekey.h"
 
+#define READY	(PAXOS_FEATURE_ENCRYPT | PAXOS_FEATURE_WILLING)
+
+static bool is_ready(const struct paxos_release *release)
+{
+	return (release->features & READY) == READY;
+}
+
+static bool is_undecided(const struct paxos_core *core)
+{
+	return !core->config.encrypt && core->config.release.features & PAXOS_FEATURE_WILLING;
+}
+
+static bool may_switch(const struct paxos_core *core)
+{
+	return is_undecided(core) && paxos_keyring_sends(&core->keys)->id;
+}
+
+/* Ask at each member's first HELLO after @delay ms. Until it answers, its last answer counts. */
+static void ask_again(struct paxos_core *core, u64 nodes, u32 delay)
+{
+	for (; nodes; nodes &= nodes - 1) {
+		struct paxos_features *f = &core->peer[__ffs64(nodes)].features;
+
+		if (f->nonce)
+			continue;
+		f->nonce = ++core->features_nonce;
+		f->ask_at = core->now + delay;
+	}
+}
+
+/**
+ * struct votes - what the members have said about the automatic switch; bit node - 1 for each
+ * @asked: they owe an answer
+ * @awaited: they, or this node, are silent or not ready
+ * @switched: they have the setting, and a release that switches by itself
+ */
+struct votes {
+	u64 asked;
+	u64 awaited;
+	u64 switched;
+};
+
+static struct votes count_votes(const struct paxos_core *core)
+{
+	struct votes v = { .awaited = is_ready(&core->config.release) ? 0 : paxos_core_self(core) };
+	u64 members;
+
+	for (members = core->members; members; members &= members - 1) {
+		const struct paxos_peer *peer = &core->peer[__ffs64(members)];
+		const bool ready = is_ready(&peer->features.release) && peer->sends;
+		const u64 bit = members & -members;
+
+		if (peer->leaves)
+			continue;
+		if (peer->features.nonce)
+			v.asked |= bit;
+		if (!ready || !paxos_core_hears(core, peer))
+			v.awaited |= bit;
+		if (ready && peer->encrypts)
+			v.switched |= bit;
+	}
+	return v;
+}
+
+/* Until a node has an identity, the operator may still be adding its members. */
+static bool is_agreed(const struct paxos_core *core, const struct votes *v)
+{
+	if (!may_switch(core) || !is_ready(&core->config.release))
+		return false;
+	return v->switched || (!v->awaited && paxos_core_has_identity(core));
+}
+
+static bool is_due(const struct paxos_core *core, const struct votes *v)
+{
+	const bool confirmed = !core->members || (core->agreed_at && !v->asked);
+
+	return is_agreed(core, v) && (v->switched || confirmed);
+}
+
 /* The outbox must be empty, because its messages would have been filled for the old form. */
 static void update_form(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	/* Everybody has the key of "auth none", with which a node may still send. */
-	const bool follows = core->encrypting && paxos_keyring_sends(&core->keys)->id;
+	const bool has_key = paxos_keyring_sends(&core->keys)->id;
+	const bool follows = has_key && (core->encrypting || core->agreed_at);
 	const u8 overhead = core->config.encrypt || follows ? PAXOS_WIRE_OVERHEAD : 0;
 
 	if (overhead == core->overhead || PAXOS_VIOLATED(ob->n_out))
@@ -33,13 +122,27 @@ static bool is_shut_out(const struct paxos_core *core, const struct paxos_peer *
 	       core->now - peer->clear_at < PAXOS_SILENT_MS;
 }
 
+/* Will the one of the two nodes that lacks the setting take it by itself, as far as is known? */
+static bool will_converge(const struct paxos_core *core, const struct paxos_peer *peer)
+{
+	const struct paxos_release *theirs = &peer->features.release;
+
+	return is_ready(&core->config.release) && (is_ready(theirs) || !theirs->features);
+}
+
 void paxos_encryption_survey(const struct paxos_core *core, struct paxos_encryption *e)
 {
+	const struct votes v = count_votes(core);
 	u64 members;
 
-	*e = (struct paxos_encryption){ .missing = 0 };
+	*e = (struct paxos_encryption){
+		.awaited = may_switch(core) && !is_agreed(core, &v) ? v.awaited : 0,
+		.undecided = is_undecided(core),
+		.due = is_due(core, &v),
+	};
 	for (members = core->members; members; members &= members - 1) {
 		const struct paxos_peer *peer = &core->peer[__ffs64(members)];
+		const bool differs = peer->heard && peer->encrypts != core->config.encrypt;
 		const bool shut_out = is_shut_out(core, peer);
 		const u64 bit = members & -members;
 
@@ -47,7 +150,7 @@ void paxos_encryption_survey(const struct paxos_core *core, struct paxos_encrypt
 			continue;
 		if (core->config.encrypt && (!peer->encrypts || shut_out))
 			e->missing |= bit;
-		if (shut_out || (peer->heard && peer->encrypts != core->config.encrypt))
+		if (shut_out || (differs && !will_converge(core, peer)))
 			e->differs |= bit;
 		if (!core->overhead && !(peer->features.release.features & PAXOS_FEATURE_ENCRYPT))
 			e->unable |= bit;
@@ -64,17 +167,44 @@ static void check_members(struct paxos_core *core, struct paxos_event *ev)
 	paxos_refuse(ev, -EPROTONOSUPPORT, "a member cannot encrypt, or has not answered");
 	ev->node = (u8)(__ffs64(e.unable) + 1);
 	/* Ask again, because a host may get the cipher without a restart. */
-	for (; e.unable; e.unable &= e.unable - 1) {
-		struct paxos_features *f = &core->peer[__ffs64(e.unable)].features;
+	ask_again(core, e.unable, 0);
+}
 
-		if (!f->nonce)
-			f->nonce = ++core->features_nonce;
+static void advance_switch(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct votes v = count_votes(core);
+	const bool was_due = core->encrypt_due;
+
+	if (!is_agreed(core, &v)) {
+		core->agreed_at = 0;
+	} else if (!core->agreed_at) {
+		core->agreed_at = max(core->now, 1ULL);
+		ask_again(core, core->members, 0);
+		v = count_votes(core);
 	}
+	core->encrypt_due = is_due(core, &v);
+	if (!core->encrypt_due)
+		return;
+	if (core->now >= core->agreed_at + PAXOS_ENCRYPT_GRACE_MS) {
+		core->config.encrypt = true;
+		core->hello_at = core->now;
+	}
+	if (!was_due || core->config.encrypt)
+		paxos_outbox_note(ob, PAXOS_NOTE_STATE);
+}
+
+/* Call this after a change of the setting or of a member's report, with an empty outbox. */
+void paxos_encryption_update(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	advance_switch(core, ob);
+	update_form(core, ob);
 }
 
 /* Handle PAXOS_EVENT_ENCRYPT. The caller turns the setting on only if it has the cipher. */
 void paxos_encryption_set(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
+	const bool before = core->config.encrypt;
+
 	if (ev->encrypt.on) {
 		core->config.release.features |= PAXOS_FEATURE_ENCRYPT;
 		if (!paxos_keyring_sends(&core->keys)->id)
@@ -83,11 +213,16 @@ void paxos_encryption_set(struct paxos_core *core, struct paxos_event *ev, struc
 		if (!ev->encrypt.force)
 			check_members(core, ev);
 	}
-	if (ev->error || ev->encrypt.check || core->config.encrypt == ev->encrypt.on)
+	if (ev->error || ev->encrypt.check)
 		return;
+	if (ev->encrypt.on)
+		core->config.release.features |= PAXOS_FEATURE_WILLING;
+	else
+		core->config.release.features &= ~(u64)PAXOS_FEATURE_WILLING;
 	core->config.encrypt = ev->encrypt.on;
-	update_form(core, ob);
-	paxos_core_send_hello(core, core->members, false, ob);
+	paxos_encryption_update(core, ob);
+	if (core->config.encrypt != before)
+		paxos_core_send_hello(core, core->members, false, ob);
 }
 
 /* A member may come back without the cipher, and could not tell so in an encrypted group. */
@@ -109,6 +244,17 @@ static bool may_be_new(const struct paxos_core *core, const struct paxos_peer *p
 		!memcmp(header->incarnation, peer->incarnation, PAXOS_ID_BYTES));
 }
 
+/* A member may get the cipher, opt out or opt in while it runs, and no HELLO tells that. */
+static bool needs_new_report(const struct paxos_core *core, const struct paxos_peer *peer,
+			     bool encrypts)
+{
+	const bool ready = is_ready(&peer->features.release);
+
+	if (core->config.encrypt)
+		return ready && !encrypts;
+	return may_switch(core) && is_ready(&core->config.release) && !ready;
+}
+
 /*
  * Called for each HELLO, before it is answered. Unless @is_new, it may be a replay. But the member
  * can prove itself only by answering an encrypted question, so such a HELLO may begin encryption.
@@ -120,6 +266,9 @@ void paxos_encryption_hello(struct paxos_core *core, const struct paxos_header *
 	struct paxos_peer *peer = paxos_core_peer(core, header->sender);
 	const bool encrypts = header->encrypted && msg->hello.encrypt;
 
+	if (is_new && needs_new_report(core, peer, encrypts))
+		ask_again(core, paxos_node_bit(header->sender),
+			  peer->encrypts == encrypts ? PAXOS_HELLO_MS / 2 : 0);
 	if (is_new)
 		peer->encrypts = encrypts;
 	if (encrypts && (is_new || may_be_new(core, peer, header))) {
@@ -129,7 +278,7 @@ void paxos_encryption_hello(struct paxos_core *core, const struct paxos_header *
 		core->encrypting &= ~paxos_node_bit(header->sender);
 	}
 	forget_silent(core);
-	update_form(core, ob);
+	paxos_encryption_update(core, ob);
 }
 
 /* This node has the setting, and a member's message is in the clear. A HELLO will tell it. */

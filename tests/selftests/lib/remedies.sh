@@ -17,6 +17,7 @@
 #   no-copy: only a warning, which "copies" makes
 #   few-copies: only a warning, which "copies" makes
 #   few-voters: only a warning, which "second-group" makes
+#   not-encrypted: only a warning, which "encrypt-default" makes
 #   began-late: only a warning, which "renewed-hosts" makes
 #   journal-repaired: only a warning, which "latent-damage" makes
 #   journal-unreadable: likewise

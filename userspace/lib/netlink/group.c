@@ -34,7 +34,7 @@ static void path_decode(const struct nlattr **tb, struct paxosnl_path *path)
 	nl_address(&path->public_address, tb[PAXOS_A_GROUP_PUBLIC_IPV4],
 		   tb[PAXOS_A_GROUP_PUBLIC_IPV6], tb[PAXOS_A_GROUP_PUBLIC_PORT]);
 	path->encrypt = nl_u32(tb[PAXOS_A_GROUP_ENCRYPT]);
-	path->has_encrypt = path->encrypt;
+	path->has_encrypt = tb[PAXOS_A_GROUP_ENCRYPT];
 	if (tb[PAXOS_A_GROUP_SCRUB])
 		path->scrub = nl_u32(tb[PAXOS_A_GROUP_SCRUB]) ? : PAXOSNL_PATH_NO_SCRUB;
 }
@@ -149,6 +149,8 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	nl->encrypt_missing = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_MISSING]);
 	nl->encrypt_differs = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_DIFFERS]);
 	nl->encrypt_unable = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_UNABLE]);
+	nl->encrypt_awaited = nl_u64(tb[PAXOS_A_GROUP_ENCRYPT_AWAITED]);
+	nl->encrypt_due = tb[PAXOS_A_GROUP_ENCRYPT_DUE];
 	nl->scrub_request = nl_u64(tb[PAXOS_A_GROUP_SCRUB_REQUEST]);
 	journal_decode(tb, &nl->journal);
 	nl->faults = nl_u32(tb[PAXOS_A_GROUP_FAULTS]);

@@ -138,6 +138,8 @@ struct paxosnl {
 	uint64_t encrypt_missing;	/* its attributes of these names */
 	uint64_t encrypt_differs;
 	uint64_t encrypt_unable;
+	uint64_t encrypt_awaited;
+	bool encrypt_due;
 	uint64_t scrub_request;
 	struct journal_health journal;
 	uint32_t cause;			/* its "why" as an enum paxos_cause, 0 = none */

@@ -35,14 +35,15 @@ static const struct command commands[] = {
 	  "       force: accept FILE although other users can read it." },
 	{ "restore", backup_restore,
 	  "restore FILE [ hosts GROUPFILE ] [ node N [ local ADDR ] ] [ jump N ]\n"
-	  "                       [ timeout MS ] [ force ] [ lossy ]\n"
+	  "                       [ timeout MS ] [ force ] [ lossy ] [ plaintext ]\n"
 	  "       Run this on each host, first on the voter with the lowest node id.\n"
 	  "       hosts: take name, hosts and key from a file of \"paxosctl cluster create\".\n"
 	  "       node: this host's node; needed if the file has its public address behind NAT.\n"
 	  "       jump: the first new instance; by default its number comes from the clock.\n"
 	  "       force: restore although another host may still run the old group, or other\n"
 	  "       users can read FILE.\n"
-	  "       lossy: let a fifth restore go on although it may lose data." },
+	  "       lossy: let a fifth restore go on although it may lose data.\n"
+	  "       plaintext: do not encrypt the traffic of the restored group." },
 };
 
 int do_backup(struct ctl *ctl, int argc, char **argv)

@@ -21,15 +21,15 @@
 
 #define CLOCK_SLACK	3600000000ull	/* microseconds by which two good clocks may differ */
 
-/* The backup may be older than the setting, so keep that of the host or of the file "hosts". */
+/* The backup may be older than the operator's choice, so keep that of "hosts" or of the host. */
 static void restore_keep_encrypt(struct restore *r, const struct stored *other)
 {
 	struct group_spec *spec = &r->b.group.spec;
 
-	if (!other->spec.path.encrypt || spec->group.auth != PAXOS_AUTH_KEY)
+	if (r->chosen || !other->spec.path.has_encrypt || spec->group.auth != PAXOS_AUTH_KEY)
 		return;
-	spec->path.has_encrypt = true;
-	spec->path.encrypt = true;
+	path_set_encrypt(&spec->path, other->spec.path.encrypt);
+	r->chosen = true;
 }
 
 static int restore_take_hosts(struct restore *r, const char *path)
@@ -45,7 +45,9 @@ static int restore_take_hosts(struct restore *r, const char *path)
 		s->spec.key = hosts.spec.key;
 		s->spec.group.auth = hosts.spec.group.auth;
 		s->spec.group.key = hosts.spec.group.key ? s->spec.key.bytes : NULL;
-		restore_keep_encrypt(r, &hosts);
+		/* "encrypt" is that file's default, and does not undo the backup's opt-out. */
+		if (path_is_plaintext(&hosts.spec.path))
+			restore_keep_encrypt(r, &hosts);
 	}
 	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
 		s->member[i] = hosts.member[i];
@@ -312,7 +314,7 @@ static int restore_run(struct restore *r)
 	if (rc)
 		return rc;
 	return cluster_await(r->ctl, r->name, promotes, r->timeout) ? :
-	       (r->repeated ? EXIT_DONE : encrypt_adopt(r->ctl, r->name)) ? :
+	       (r->repeated || r->plaintext ? EXIT_DONE : encrypt_adopt(r->ctl, r->name)) ? :
 	       stored_update(r->ctl, r->name) ? : restore_print(r);
 }
 
@@ -328,14 +330,20 @@ int backup_restore(struct ctl *ctl, int argc, char **argv)
 		{ "timeout", ARG_MS, &r.timeout, false, 1, UINT32_MAX },
 		{ "force", ARG_FLAG, &r.force },
 		{ "lossy", ARG_FLAG, &r.lossy },
+		{ "plaintext", ARG_FLAG, &r.plaintext },
 	};
 	int rc = args_path(argc, argv, args, ARRAY_SIZE(args));
 
 	if (rc)
 		return rc;
 	rc = backup_open_named(&r.b, *argv, r.force);
+	if (r.plaintext) {
+		path_set_encrypt(&r.b.group.spec.path, false);
+		r.chosen = true;
+	}
 	if (!rc && *hosts)
 		rc = restore_take_hosts(&r, hosts);
+	encrypt_by_default(&r.b.group.spec);
 	rc = rc ? : restore_run(&r);
 	backup_close(&r.b);
 	explicit_bzero(&r.old, sizeof(r.old));

@@ -33,6 +33,8 @@ struct restore_host {
  * @timeout: longest wait for the other hosts in ms
  * @force: go on although other hosts may have the old group
  * @lossy: go on although the fold may lose data
+ * @plaintext: that word was given
+ * @chosen: that word, "hosts" or the old configuration has said whether to encrypt
  * @journal: path of the journal
  * @repeated: this host had the restored group before
  * @host: the hosts of the backup, of "hosts", and of this host's old configuration
@@ -52,6 +54,8 @@ struct restore {
 	uint32_t timeout;
 	bool force;
 	bool lossy;
+	bool plaintext;
+	bool chosen;
 	char journal[PATH_MAX];
 	bool repeated;
 	struct restore_host host[3 * PAXOS_NODE_MAX];

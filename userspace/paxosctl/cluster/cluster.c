@@ -366,11 +366,11 @@ static const struct command commands[] = {
 	  "create NAME HOST... [ file FILE ] [ id N ] [ log-size N ] [ trim POLICY ]\n"
 	  "                        [ window N ] [ window-bytes N ] [ fast ] [ quorum fast N ]\n"
 	  "                        [ quorum 1 N ] [ quorum 2 N ] [ dscp N ] [ fwmark N ]\n"
-	  "                        [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ] [ encrypt ]\n"
+	  "                        [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ] [ plaintext ]\n"
 	  "                        [ scrub { MS | off } ]\n"
 	  "       Write the file NAME.cluster, with a new key. HOST is a name or an address,\n"
 	  "       perhaps with :PORT. Copy the file to each host for \"cluster join\".\n"
-	  "       encrypt: the values on the network can be read only with the key." },
+	  "       plaintext: authenticate the traffic with the key, but do not encrypt it." },
 	{ "join", cluster_join,
 	  "join { FILE | NAME } [ journal PATH ] [ replace [ overwrite ] [ winner N ] ]\n"
 	  "                        [ node N [ local ADDR ] ] [ wait ] [ alone ] [ timeout MS ] [ force ]\n"

@@ -88,6 +88,9 @@ static int file_keep(struct stored *s, const char *path)
 		return fail_exists(path);
 	s->spec.group.id = s->spec.group.id ? : old.spec.group.id;
 	memcpy(s->spec.key.bytes, old.spec.key.bytes, PAXOS_KEY_LEN);
+	/* A file of release 0.8 may have neither word. */
+	if (old.spec.path.has_encrypt)
+		encrypt_by_default(&s->spec);
 	have = file_text(&old);
 	want = file_text(s);
 	rc = !have || !want ? EXIT_USAGE : strcmp(have, want) ? fail_exists(path) : EXIT_DONE;
@@ -104,6 +107,7 @@ static int file_new(struct stored *s, const char *path)
 	if (getentropy(&id, sizeof(id)) || getentropy(s->spec.key.bytes, PAXOS_KEY_LEN))
 		return fail("cannot get random bytes: %s", strerror(errno));
 	s->spec.group.id = s->spec.group.id ? : id % INT32_MAX + 1;
+	encrypt_by_default(&s->spec);
 	return file_write(s, path);
 }
 

@@ -112,6 +112,9 @@ static const char *compare_settings(const struct group_spec *spec, const struct 
 	/* After "group init", the node takes this option from the log. */
 	if (have->group.has_identity)
 		want.group.fast = have->group.fast;
+	/* The operator may opt out in the file before a module runs that records it. */
+	if (!have->path.has_encrypt && path_is_plaintext(&want.path))
+		want.path.has_encrypt = false;
 	return settings_compare(&want, have, false);
 }
 

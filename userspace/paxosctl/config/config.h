@@ -7,7 +7,7 @@
 
 /* settings.c */
 
-#define SETTINGS	25	/* number of the keywords of "group add" */
+#define SETTINGS	26	/* number of the keywords of "group add" */
 
 enum settings_use {
 	SETTINGS_ADD,		/* "group add" */
@@ -24,6 +24,7 @@ enum settings_use {
  * @name: its name
  * @key: its key
  * @journal: absolute path of its journal
+ * @plaintext: that word was given; only the parser uses this, see path_is_plaintext()
  */
 struct group_spec {
 	struct paxosnl_group group;
@@ -31,7 +32,20 @@ struct group_spec {
 	char name[PAXOS_NAME_MAX + 1];
 	struct key key;
 	char journal[PATH_MAX];
+	bool plaintext;
 };
+
+/* Has the node opted out of encryption? Without &paxosnl_path.has_encrypt, it is undecided. */
+static inline bool path_is_plaintext(const struct paxosnl_path *path)
+{
+	return path->has_encrypt && !path->encrypt;
+}
+
+static inline void path_set_encrypt(struct paxosnl_path *path, bool on)
+{
+	path->has_encrypt = true;
+	path->encrypt = on;
+}
 
 /* Get the address at which the members reach the node. */
 static inline const struct paxosnl_address *spec_address(const struct group_spec *spec)
@@ -72,6 +86,8 @@ int group_resume(struct ctl *ctl, struct stored *s);
 
 /* encrypt.c */
 
+void encrypt_by_default(struct group_spec *spec);
+[[nodiscard]] int encrypt_settle(struct ctl *ctl, const char *name);
 int encrypt_change(struct ctl *ctl, const char *name, bool on, bool force);
 bool encrypt_is_complete(const struct paxosnl *nl, const struct paxosnl_group *group);
 void encrypt_note(struct ctl *ctl, const char *name);

@@ -118,6 +118,9 @@ static void inherit_state(struct stored *s, const struct stored *before)
 	const uint32_t node = before->joining;
 
 	s->founded |= before->founded;
+	/* Neither the module nor the service of release 0.8 knows the opt-out. */
+	if (!s->spec.path.has_encrypt && path_is_plaintext(&before->spec.path))
+		path_set_encrypt(&s->spec.path, false);
 	if (node && !(s->spec.group.has_identity &&
 		      (node == s->spec.group.node ? s->spec.group.state == PAXOS_STATE_VOTING :
 						    s->member[node - 1].role == PAXOS_ROLE_VOTER)))

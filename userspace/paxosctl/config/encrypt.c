@@ -2,16 +2,23 @@
 /*
  * Changes the setting "encrypt" of a running node. The members take the node's word that it has
  * stored the setting. So it is stored before the kernel gets it, and removed after.
+ * kmod/core/member/encryption.c decides when an undecided node switches.
  */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
 
-#include "host.h"
 #include "netlink/nl.h"
 #include "stored.h"
 
 #define ASK_MS	2500	/* in which a member gets the question for its features twice */
+
+/* A new group with a key is encrypted, unless the operator has opted out. */
+void encrypt_by_default(struct group_spec *spec)
+{
+	if (spec->group.auth == PAXOS_AUTH_KEY && !spec->path.has_encrypt)
+		path_set_encrypt(&spec->path, true);
+}
 
 static int encrypt_read(struct ctl *ctl, const char *name, struct paxosnl_group *group)
 {
@@ -43,7 +50,7 @@ static int name_unable(struct ctl *ctl, const char *name, uint64_t unable)
 			fail("node %u does not answer, so it is not known whether it can encrypt",
 			     node);
 		else
-			fail("node %u cannot encrypt: it needs release 0.4, and the kernel's module chacha20poly1305",
+			fail("node %u cannot encrypt: it needs the kernel's module chacha20poly1305",
 			     node);
 	}
 	fail("nothing is changed; with \"force\", a member that cannot encrypt is cut off");
@@ -59,8 +66,8 @@ static int check_members(struct ctl *ctl, const char *name)
 
 	if (rc || !ctl->nl->encrypt_unable)
 		return rc;
-	/* If the last answer has just come, take the setting back until it is stored. */
-	rc = encrypt_request(ctl, name, true, false) ? : encrypt_request(ctl, name, false, false);
+	/* If the last answer has just come, this succeeds, and the setting is stored afterwards. */
+	rc = encrypt_request(ctl, name, true, false);
 	if (rc != -EPROTONOSUPPORT)
 		return rc ? fail_request(ctl, name) : EXIT_DONE;
 	while (!(rc = encrypt_read(ctl, name, &group)) && ctl->nl->encrypt_unable) {
@@ -71,21 +78,17 @@ static int check_members(struct ctl *ctl, const char *name)
 	return rc;
 }
 
-static int store_setting(struct ctl *ctl, const char *name)
+static int store_setting(struct ctl *ctl, const char *name, bool on)
 {
 	struct stored s;
 	bool runs;
 	int rc = stored_runs(ctl, name, &s, &runs);
 
-	if (rc || !runs || s.spec.path.encrypt)
+	if (rc || !runs || (s.spec.path.has_encrypt && s.spec.path.encrypt == on))
 		return rc;
-	if (service_is_outdated()) {
-		fail("the service still runs its old program, which may not know \"encrypt\": run \"paxosctl module reload\" or restart the service, and try again");
-		return EXIT_REFUSED;
-	}
 	/* The file may be behind the node, or name a key file that is not copied yet. */
 	rc = stored_update(ctl, name) ? : stored_read_keyless(name, &s);
-	s.spec.path.encrypt = true;
+	path_set_encrypt(&s.spec.path, on);
 	return rc ? : stored_write(&s);
 }
 
@@ -105,7 +108,7 @@ static int turn_on(struct ctl *ctl, const char *name, bool force)
 	lock = stored_lock(name);
 	if (lock < 0)
 		return EXIT_USAGE;
-	rc = store_setting(ctl, name);
+	rc = store_setting(ctl, name, true);
 	if (!rc && encrypt_request(ctl, name, true, force)) {
 		rc = fail_request(ctl, name);
 		stored_note(ctl, name);
@@ -114,12 +117,50 @@ static int turn_on(struct ctl *ctl, const char *name, bool force)
 	return rc;
 }
 
+/* The lock keeps the service from switching meanwhile. */
+static int turn_off(struct ctl *ctl, const char *name)
+{
+	int lock, rc;
+
+	if (!stored_exists(name) || stored_is_hidden(name))
+		return encrypt_request(ctl, name, false, false) ? fail_request(ctl, name) :
+								  EXIT_DONE;
+	lock = stored_lock_to_read(name);
+	if (lock < 0)
+		return EXIT_USAGE;
+	rc = encrypt_request(ctl, name, false, false) ? fail_request(ctl, name) :
+							store_setting(ctl, name, false);
+	stored_unlock(lock);
+	return rc;
+}
+
 /* The caller then calls stored_note(). With @force, members that cannot encrypt do not count. */
 int encrypt_change(struct ctl *ctl, const char *name, bool on, bool force)
 {
-	if (on)
-		return turn_on(ctl, name, force);
-	return encrypt_request(ctl, name, false, false) ? fail_request(ctl, name) : EXIT_DONE;
+	return on ? turn_on(ctl, name, force) : turn_off(ctl, name);
+}
+
+static int settle_locked(struct ctl *ctl, const char *name)
+{
+	struct stored s;
+	bool runs;
+	const int rc = stored_runs(ctl, name, &s, &runs);
+
+	if (rc || !runs || ctl->nl->path.has_encrypt)
+		return rc;
+	if (path_is_plaintext(&s.spec.path))
+		return turn_off(ctl, name);
+	return ctl->nl->encrypt_due ? turn_on(ctl, name, true) : EXIT_DONE;
+}
+
+/* Give an undecided node its stored opt-out, or make its switch if that is due. */
+int encrypt_settle(struct ctl *ctl, const char *name)
+{
+	const int lock = stored_lock_to_read(name);
+	const int rc = lock < 0 ? EXIT_USAGE : settle_locked(ctl, name);
+
+	stored_unlock(lock);
+	return rc;
 }
 
 /* Do all members have the setting? @group is the one that @nl has delivered last. */
@@ -154,8 +195,8 @@ int encrypt_adopt(struct ctl *ctl, const char *name)
 	struct paxosnl_group group;
 	const int rc = encrypt_read(ctl, name, &group);
 
-	if (rc || ctl->nl->path.encrypt || !ctl->nl->encrypt_differs)
+	if (rc || ctl->nl->path.encrypt || !(ctl->nl->encrypt_differs || ctl->nl->encrypt_due))
 		return rc;
 	note(ctl, "the file lacks \"encrypt\", so this host takes that setting from its members");
-	return turn_on(ctl, name, false);
+	return turn_on(ctl, name, ctl->nl->encrypt_due);
 }

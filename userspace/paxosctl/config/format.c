@@ -247,12 +247,15 @@ static void print_members(FILE *file, const struct stored *s, bool with_self)
 void stored_print(FILE *file, const struct stored *s)
 {
 	struct paxosnl_group group = s->spec.group;
+	struct paxosnl_path path = s->spec.path;
 	char key[PATH_MAX];
 
+	/* The opt-out has a file of its own, see STORED_PLAINTEXT. */
+	path.has_encrypt = path.encrypt;
 	group.key_file = stored_path(s->spec.name, STORED_KEY, key);
 	fputs("# The service paxosd rewrites this file. Edit it only while the group is stopped.\n"
 	      BATCH_BEGIN "\n", file);
-	group_batch_add(file, &group, &s->spec.path);
+	group_batch_add(file, &group, &path);
 	print_state(file, s, s->membership, s->pending);
 	print_members(file, s, false);
 	fputs(BATCH_END "\n", file);

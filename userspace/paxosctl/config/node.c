@@ -3,9 +3,11 @@
  * Adds a group to the kernel, changes it, and resumes it from a stored configuration.
  */
 #include <errno.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "netlink/nl.h"
 #include "stored.h"
 #include "util/progress.h"
 
@@ -41,12 +43,16 @@ int group_create(struct ctl *ctl, struct group_spec *spec)
 	struct paxosnl_group *group = &spec->group;
 	int rc = group->journal_file ? journal_for_group(group) : EXIT_DONE;
 	char local[ADDRESS_MAX];
+	int error;
 
 	if (rc)
 		return rc;
-	if (group_try(ctl, paxosnl_group_new_path, group, &spec->path))
+	error = group_try(ctl, paxosnl_group_new_path, group, &spec->path);
+	if (error)
 		rc = fail_kernel(ctl->nl, "cannot add group \"%s\" at %s", group->name,
 				 address_format(&group->local, local));
+	if (error == -EOPNOTSUPP && strstr(ctl->nl->error, "chacha20poly1305"))
+		fail("to do without encryption, add \"plaintext\" to \"cluster create\", \"group add\" or \"backup restore\"; for a running group, run \"paxosctl group set NAME encrypt off\" on each host, and export a new file");
 	if (group->journal_file)
 		close(group->journal_fd);
 	return rc;

@@ -68,6 +68,8 @@ static const struct setting settings[] = {
 	{ "quorum 2", ARG_U32, AT(group.quorum_2), 0, 1, PAXOS_VOTERS_MAX },
 	{ "fast", ARG_FLAG, AT(group.fast) },
 	{ "quorum fast", ARG_U32, AT(group.quorum_fast), 0, 1, PAXOS_VOTERS_MAX },
+	/* This comes last, because release 0.8 skips the rest of the line. */
+	{ "plaintext", ARG_FLAG, AT(plaintext), CHANGES },
 };
 
 _Static_assert(ARRAY_SIZE(settings) == SETTINGS, "SETTINGS is wrong");
@@ -124,12 +126,14 @@ int settings_parse(int argc, char **argv, struct group_spec *spec, struct arg *a
 	spec->path.has_dev = is_seen(args, count, "dev");
 	spec->path.has_dscp = is_seen(args, count, "dscp");
 	spec->path.has_fwmark = is_seen(args, count, "fwmark");
-	spec->path.has_encrypt = spec->path.encrypt;
+	spec->path.has_encrypt = spec->path.encrypt || spec->plaintext;
 	if (is_seen(args, count, "key")) {
 		spec->group.auth = PAXOS_AUTH_KEY;
 		spec->group.key = spec->key.bytes;
 		spec->group.key_file = *spec->key.path ? spec->key.path : NULL;
 	}
+	if (!rc && spec->path.encrypt && spec->plaintext)
+		return fail("\"encrypt\" and \"plaintext\" exclude each other");
 	return rc;
 }
 
@@ -182,6 +186,8 @@ static uint64_t setting_number(const struct setting *s, const struct group_spec 
 {
 	const void *value = (const char *)spec + s->offset;
 
+	if (s->offset == AT(plaintext))
+		return path_is_plaintext(&spec->path);
 	switch (s->type) {
 	case ARG_FLAG:
 		return *(const bool *)value;
@@ -230,7 +236,7 @@ static void setting_print(FILE *file, const struct setting *s, const struct grou
 	/* Release 0.7 refuses a file that has "scrub". */
 	if (!number || (s->type == ARG_SCRUB && number == PAXOS_SCRUB_DEFAULT))
 		return;
-	fprintf(file, " %s", s->keyword);
+	fprintf(file, " %s", s->offset == AT(plaintext) ? BATCH_PLAINTEXT : s->keyword);
 	if (s->type == ARG_ADDRESS)
 		fprintf(file, " %s", address_format(setting_address(s, spec), address));
 	else if (s->type == ARG_CHARS && strpbrk(spec->path.dev, TEXT_BLANKS "\"'#\\"))

@@ -119,8 +119,8 @@ static int lock_file(const char *path)
 
 static int remove_keys(const char *name)
 {
-	return stored_unlink(name, STORED_STAMP) ? : stored_unlink(name, STORED_OLD_KEY) ? :
-	       stored_unlink(name, STORED_KEY);
+	return stored_unlink(name, STORED_STAMP) ? : stored_unlink(name, STORED_PLAINTEXT) ? :
+	       stored_unlink(name, STORED_OLD_KEY) ? : stored_unlink(name, STORED_KEY);
 }
 
 /* Finishes the work of a holder of the lock that was killed. */
@@ -376,6 +376,8 @@ int stored_read_keyless(const char *name, struct stored *s)
 
 	if (!rc && strcmp(s->spec.name, name))
 		return fail("\"%s\" describes the group \"%s\"", path, s->spec.name);
+	if (!rc && !s->spec.path.has_encrypt && stored_has(name, STORED_PLAINTEXT))
+		path_set_encrypt(&s->spec.path, false);
 	return rc;
 }
 
@@ -398,6 +400,20 @@ int stored_read(const char *name, struct stored *s)
 	return stored_read_keyless(name, s) ? : stored_read_key(s);
 }
 
+/* The word "encrypt" overrides the opt-out's file, so that file comes first and goes last. */
+static int write_conf(const struct stored *s, const char *text, size_t length)
+{
+	const char *name = s->spec.name;
+	int rc = EXIT_DONE;
+
+	if (path_is_plaintext(&s->spec.path))
+		rc = stored_write_file(name, STORED_PLAINTEXT, "", 0);
+	else if (!stored_exists(name))
+		rc = stored_unlink(name, STORED_PLAINTEXT);
+	rc = rc ? : stored_write_file(name, STORED_CONF, text, length);
+	return rc || !s->spec.path.encrypt ? rc : stored_unlink(name, STORED_PLAINTEXT);
+}
+
 static int write_locked(const struct stored *s, const char *text, size_t length)
 {
 	const char *name = s->spec.name;
@@ -406,7 +422,7 @@ static int write_locked(const struct stored *s, const char *text, size_t length)
 	if (s->spec.group.key && !stored_key_equals(name, s->spec.key.bytes))
 		rc = stored_unlink(name, STORED_OLD_KEY) ? :
 		     stored_write_key(name, STORED_KEY, s->spec.key.bytes);
-	return rc ? : stored_write_file(name, STORED_CONF, text, length);
+	return rc ? : write_conf(s, text, length);
 }
 
 /* Stores the configuration of a node and its key, if @s has it, in place of the old ones. */

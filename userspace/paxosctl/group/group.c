@@ -26,8 +26,11 @@ static int group_add(struct ctl *ctl, int argc, char **argv)
 	int rc;
 
 	rc = group_parse(argc, argv, &spec) ? :
-	     secret_check("key file", spec.key.path, EXPOSURE_REFUSED) ? : ctl_open(ctl) ? :
-	     group_create(ctl, &spec);
+	     secret_check("key file", spec.key.path, EXPOSURE_REFUSED) ? : ctl_open(ctl);
+	if (rc)
+		return rc;
+	encrypt_by_default(&spec);
+	rc = group_create(ctl, &spec);
 	if (!rc && *spec.journal)
 		rc = group_wait(ctl, spec.name, PAXOS_STATE_READING, &spec.group);
 	if (!rc && ctl->added && json_object_set_new(ctl->added, spec.name, json_true()))
@@ -304,7 +307,7 @@ static const struct command commands[] = {
 	{ "show", group_show, "show [ NAME ] [ batch ]" },
 	{ "add", group_add,
 	  "add NAME id N node N local ADDR[:PORT]\n"
-	  "                      { journal PATH | volatile } { key FILE [ encrypt ] | auth none }\n"
+	  "                      { journal PATH | volatile } { key FILE [ plaintext ] | auth none }\n"
 	  "                      [ learner ] [ window N ] [ window-bytes N ] [ log-size N ]\n"
 	  "                      [ quorum 1 N ] [ quorum 2 N ] [ fast ] [ quorum fast N ]\n"
 	  "                      [ heartbeat MS ] [ timeout MIN MAX ] [ manual-return ]\n"
@@ -318,7 +321,8 @@ static const struct command commands[] = {
 	  "       manual-return: a node that has lost its votes does not vote again until you run\n"
 	  "       \"paxosctl member replace\".\n"
 	  "       fast: a node sends short values straight to the voters, which saves a round trip.\n"
-	  "       key: make FILE with \"paxosctl genkey\", and copy it to all nodes." },
+	  "       key: make FILE with \"paxosctl genkey\", and copy it to all nodes.\n"
+	  "       plaintext: authenticate the traffic with the key, but do not encrypt it." },
 	{ "set", group_set,
 	  "set NAME [ log-size N ] [ heartbeat MS ] [ timeout MIN MAX ]\n"
 	  "                      [ trim { auto | manual | keep N | after-snapshot } ]\n"

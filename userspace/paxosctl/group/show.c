@@ -131,6 +131,7 @@ static void group_print_encryption(struct print *p, const struct paxosnl *nl,
 
 	if (p->json || !complete)
 		print_bool(p, "encrypt", "encrypt on", nl->path.encrypt);
+	print_bool(p, "plaintext", "plaintext", path_is_plaintext(&nl->path));
 	print_bool(p, "encrypted", ", traffic is encrypted", complete);
 	print_nodes(p, "encrypt-missing", "but not known to be on at node", nl->encrypt_missing);
 }

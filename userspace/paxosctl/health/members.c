@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The health of the members, as this node sees them. */
+#include <string.h>
 #include <sys/param.h>
 
 #include "check.h"
@@ -57,6 +58,24 @@ static void check_voter(struct look *s, const struct paxosnl_member *member)
 		found_late(h, member, state);
 }
 
+/* Say why the automatic switch to encryption waits for the member that was delivered last. */
+static void found_awaited(struct health *h, const struct paxosnl_member *member)
+{
+	const char *release = paxosnl_member_version(h->st.nl);
+	const char *why = "the operator has turned encryption off at";
+
+	if (member_is_silent(member) || !release)
+		why = "no report has come from";
+	else if (h->st.nl->encrypt_unable & nodes_only(member->node))
+		why = "the kernel lacks the cipher at";
+	else if (strverscmp(release, "0.9") < 0)
+		why = "an earlier release runs at";
+	else if (h->st.group.key_missing)
+		why = "the change of the key is not over at";
+	found_warning(h, IS_NOT_ENCRYPTED, member->node,
+		      "the traffic is not encrypted, because %s node", why);
+}
+
 static int check_member_cb(const struct paxosnl_member *member, void *data)
 {
 	const bool silent = member_is_silent(member), votes = member->role == PAXOS_ROLE_VOTER;
@@ -94,6 +113,8 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 	if (h->st.nl->encrypt_differs >> (node - 1) & 1)
 		found_doubt(h, IS_ENCRYPT_DIFFERS, node, "\"encrypt\" is %s at node",
 			    h->path.encrypt ? "on here, but off" : "off here, but on");
+	if (h->st.nl->encrypt_awaited & nodes_only(node))
+		found_awaited(h, member);
 	if (votes)
 		check_voter(s, member);
 	/* A host is a learner until it has run its "backup restore" or "cluster join". */
@@ -118,6 +139,9 @@ void check_members(struct health *h)
 		s.awaited = store_answers(&h->st).awaited;
 	if (census_look(&w->census) || paxosnl_member_dump(h->st.nl, h->name, check_member_cb, &s))
 		found_fault(h, IS_UNREADABLE, 0, "cannot read the list of members");
+	if (h->st.nl->encrypt_awaited & nodes_only(g->node))
+		found_warning(h, IS_NOT_ENCRYPTED, 0,
+			      "the traffic is not encrypted, because the kernel of this host lacks the cipher");
 	/* A busy node is always a little behind some member, but reaches that point in a moment. */
 	w->target = w->target ? : s.highest;
 	w->fetched |= g->prefix >= MIN(w->target, s.highest) && g->prefix + g->window >= s.highest;

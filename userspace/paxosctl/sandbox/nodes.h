@@ -13,7 +13,7 @@
  * @log_size: 0 = the default
  * @trim_policy: enum paxos_trim_policy
  * @keep: for PAXOS_TRIM_KEEP
- * @encrypt: the nodes have that setting
+ * @plaintext: the nodes do not encrypt
  */
 struct nodes_config {
 	const char *name;
@@ -21,7 +21,7 @@ struct nodes_config {
 	uint64_t log_size;
 	uint32_t trim_policy;
 	uint64_t keep;
-	bool encrypt;
+	bool plaintext;
 };
 
 /* Start the nodes in their directories. Returns NULL, or the reason of a failure. */

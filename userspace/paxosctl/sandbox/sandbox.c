@@ -16,12 +16,14 @@ static int sandbox_begin(struct ctl *ctl, int argc, char **argv)
 {
 	struct sandbox s = { .config = { .name = "demo", .count = 3 } };
 	struct paxosnl_group trim = { .trim_policy = 0 };
+	bool encrypt = false;
 	struct arg args[] = {
 		{ "nodes", ARG_U32, &s.config.count, false, 1, SANDBOX_NODES_MAX },
 		{ "group", ARG_TEXT, &s.config.name, false, 1, PAXOS_NAME_MAX },
 		{ "log-size", ARG_BYTES, &s.config.log_size, false, 1, UINT64_MAX },
 		{ "trim", ARG_TRIM, &trim, false, 0, UINT64_MAX },
-		{ "encrypt", ARG_FLAG, &s.config.encrypt },
+		{ "encrypt", ARG_FLAG, &encrypt },
+		{ "plaintext", ARG_FLAG, &s.config.plaintext },
 		{ "unprivileged", ARG_FLAG, &s.unprivileged },
 	};
 	int words = 0;
@@ -33,6 +35,8 @@ static int sandbox_begin(struct ctl *ctl, int argc, char **argv)
 		       fail("the command is missing: expected \"-- COMMAND\" at the end, or see \"paxosctl sandbox help\"");
 	if (args_parse(words, argv, args, ARRAY_SIZE(args)))
 		return EXIT_USAGE;
+	if (encrypt && s.config.plaintext)
+		return fail("\"encrypt\" and \"plaintext\" exclude each other");
 	if (!name_valid(s.config.name) || *s.config.name == '.')
 		return fail("invalid group \"%s\": expected letters, digits, '_', '-', and '.' except at the beginning",
 			    s.config.name);
@@ -217,7 +221,7 @@ static int sandbox_show(struct ctl *ctl, int argc, char **argv)
 static const struct command commands[] = {
 	{ "run", sandbox_begin,
 	  "[ run ] [ nodes N ] [ group GROUP ] [ log-size BYTES ]\n"
-	  "                [ trim POLICY ] [ encrypt ] [ unprivileged ]\n"
+	  "                [ trim POLICY ] [ plaintext ] [ unprivileged ]\n"
 	  "                -- COMMAND [ ARGUMENT... ]" },
 	{ "show", sandbox_show, "show" },
 	{ "cut", sandbox_cut, "cut NODE" },

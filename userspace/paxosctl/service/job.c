@@ -149,7 +149,7 @@ static int job_do(struct ctl *ctl, enum job job, const char *name,
 	case JOB_START:
 		return job_start(ctl, name);
 	case JOB_SAVE:
-		return stored_update(ctl, name) ? : disks_order(name);
+		return stored_update(ctl, name) ? : encrypt_settle(ctl, name) ? : disks_order(name);
 	case JOB_STOP:
 		return job_stop(ctl, name);
 	default:

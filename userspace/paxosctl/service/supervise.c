@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "netlink/nl.h"
 #include "peer/status.h"
 #include "service.h"
 
@@ -486,6 +487,7 @@ static bool served_digest(struct service *s, const struct served *g, uint8_t *di
 		return false;
 	stat(stored_path(g->name, STORED_CONF, path), &file);
 	stored_print(stream, &config);
+	fprintf(stream, "%d %d ", config.spec.path.has_encrypt, s->ctl->nl->encrypt_due);
 	fprintf(stream, "%s %d %u %ju %jd.%ld %ju", config.spec.key.path,
 		stored_has(g->name, STORED_KEY), g->state,
 		(uintmax_t)file.st_ino, (intmax_t)file.st_mtim.tv_sec, file.st_mtim.tv_nsec,

@@ -9,6 +9,13 @@
 #include "paxosctl.h"
 #include "text.h"
 
+static bool is_word(const char *text, const char *word)
+{
+	const size_t length = strcspn(text, TEXT_BLANKS);
+
+	return length == strlen(word) && !strncmp(text, word, length);
+}
+
 /**
  * batch_split - split a line into words, in place
  * @line: the line
@@ -16,7 +23,7 @@
  * @argc: set to the number of words
  *
  * Text between single or double quotes belongs to one word. A # at the beginning of a word
- * starts a comment.
+ * starts a comment, except in BATCH_PLAINTEXT.
  *
  * Return: 0, -EINVAL if a quote is not closed, or -ENOMEM.
  */
@@ -34,6 +41,8 @@ int batch_split(char *line, char ***argv, int *argc)
 		char quote = '\0';
 
 		line += strspn(line, TEXT_BLANKS);
+		if (*argc && is_word(line, BATCH_PLAINTEXT))
+			line += strlen("#:");
 		if (!*line || *line == '#')
 			break;
 		if ((size_t)*argc + 1 == size) {

@@ -300,6 +300,8 @@ int netns_each(struct ctl *ctl, int (*run)(struct ctl *ctl));
 /* A file that has the first of these lines is refused unless it also has the second. */
 #define BATCH_BEGIN	"# This file is complete only with its line \"# end\"."
 #define BATCH_END	"# end"
+/* The word "plaintext" in a form that release 0.8 skips as a comment. */
+#define BATCH_PLAINTEXT	"#:plaintext"
 
 int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), void *data,
 	       const char *effect);
