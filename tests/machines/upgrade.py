@@ -2,11 +2,10 @@
 # SPDX-License-Identifier: GPL-2.0
 """
 The test that tests/machines/upgrade runs. Each machine runs the module, the tool and the library of
-one release, $RELEASE or "new": a candidate, a helper, a monitor, the application tally.c, and a
-client whose values come from this program. machine.py explains the arguments. The group of 193a4f17
-is set up by hand. With a later release the hosts join, and the service runs candidate and helper.
-From 0.4 on, the group is encrypted until the last step. Release 0.7 also meets a node that is
-marked as diverged, and gets its journal.
+one release, "old" or "new": a candidate, a helper, a monitor, the application tally.c, and a client
+whose values come from this program. machine.py explains the arguments. If $KIND is "joined", the
+service runs candidate and helper. The old release sends the values in clear text, and the group
+must encrypt by itself when its last host is upgraded.
 
 Before a machine changes its release, its client gets all outstanding results. The other two clients
 go on. The values are the numbers from 1 on, so tally.c can tell whether it got each exactly once.
@@ -19,7 +18,6 @@ import itertools
 import json
 import os
 import random
-import subprocess
 import sys
 import threading
 import time
@@ -28,18 +26,12 @@ from machine import DIRECTORY, NODES, PATIENCE, SEED, Machine, wait_until
 
 TIMEOUT = 8         # seconds; the upper bound of the election timeout
 LONGEST = 2 * TIMEOUT
-OLD = os.environ['RELEASE']
-ENCRYPT = '' if OLD in ('193a4f17', '3a49ef62', '6b579ba0') else 'encrypt'
+OLD = 'old'
 KEY, CONF = '/var/lib/paxos/key', '/var/lib/paxos/conf'
 SETTINGS = f'window 64 window-bytes 131072 heartbeat 100 timeout {TIMEOUT - 1}000 {TIMEOUT}000'
 GROUP = f'journal /dev/vda key {KEY} {SETTINGS} log-size 3145728 trim after-snapshot'
 LENGTHS = [0] * 10 + [500] * 3 + [5000] * 2 + [32768]
-# A node asks a peer for its version after 0, 1, 3, 7... seconds, and 193a4f17 drops each question.
-DROPS = 16          # for each start of either node, within the time limit of the test
-PINGS = 20          # from one peer in a second, at most
-DIVERGED, EQUIVOCATED, OLD_VOTES = 16, 32, 64   # PAXOS_JOURNAL_*
-JOURNAL_FLAG = os.path.abspath(f'{os.path.dirname(__file__)}/../selftests/programs/journal_flag.py')
-INVALID = 'short version length padding field auth tag large bundle digest equivocation ' \
+INVALID = 'short version length type padding field auth tag large bundle digest equivocation ' \
     'disagreement'.split()
 
 
@@ -88,8 +80,6 @@ class Host(Machine):
 
     release = version = load = None
     candidate, helper = 'candidate', 'helper'   # the programs that do these jobs
-    early = {}      # drops when the peers had noticed that this node went back to 193a4f17
-    meetings = 0    # starts of this node or of a peer, after which the peer asks for its version
 
     def spawn(self, name, command, files=None):
         self.run(f'{command} {files or f">/{name}.log 2>&1"} & {name}=$!')
@@ -126,8 +116,8 @@ class Host(Machine):
         self.watch_module()
 
     def watch_module(self):
-        self.version = self.run('cat /sys/module/paxos/version 2>/dev/null; true').strip() or None
-        if self.release != '193a4f17' and self.version != self.run('paxosctl -V').split()[1][:-1]:
+        self.version = self.run('cat /sys/module/paxos/version').strip()
+        if self.version != self.run('paxosctl -V').split()[1][:-1]:
             sys.exit(f'the module of {self.release} has the version {self.version}')
         self.spawn('monitor', 'paxosctl -j monitor', '>>/monitor.log 2>&1')
         wait_until('the monitor', lambda: self.succeeds(
@@ -165,22 +155,12 @@ class Host(Machine):
 
     def check_drops(self):
         counters = self.counters()
-        least, most = (0, 0) if self.version else (min(1, self.meetings), DROPS * self.meetings)
-        most += self.early.get('drop-type', 0)
-        if not least <= counters['drop-type'] <= most:
-            sys.exit(f'node {self.node} has drop-type {counters["drop-type"]}: '
-                     f'expected {least} to {most}')
-        for name, count in self.early.items():
-            counters[name] -= count
         for name in INVALID:
             if counters[f'drop-{name}']:
                 sys.exit(f'node {self.node} has drop-{name} {counters[f"drop-{name}"]}')
 
-    def stop(self, cut, flags=0):
-        """
-        End the release in good order, or by a power cut, after which the journal gets the flags.
-        Returns what the release says of its files.
-        """
+    def stop(self, cut):
+        """End the release in good order, or by a power cut. Returns what it says of its files."""
         self.load.end()
         self.store_conf()
         self.kill('application')
@@ -191,9 +171,6 @@ class Host(Machine):
         if cut:
             self.power_off()
             self.check_kernel()
-            if flags:
-                subprocess.run([sys.executable, '-B', JOURNAL_FLAG, f'disk.{self.node}',
-                                str(flags)], check=True)
             self.resume()
             self.begin_host('true')
             self.end()
@@ -204,19 +181,6 @@ class Host(Machine):
             wait_until('rmmod', lambda: self.succeeds('rmmod paxos'))
         return files
 
-    def count_early_drops(self, started):
-        """P41: until its HELLO arrives, peers use types, tags and lengths that 193a4f17 lacks."""
-        for peer in others(self):
-            wait_until('the restart', lambda: not peer.show(
-                f'member show g node {self.node}')[0].get('version'))
-        counters = self.counters()
-        early = {name: counters[name] for name in ('drop-type', 'drop-tag', 'drop-large')}
-        print(f'node {self.node} has dropped before its peers knew its release: {early}')
-        most = len(others(self)) * (DROPS + int(PINGS * (time.monotonic() - started)))
-        if early['drop-type'] > most:
-            sys.exit(f'node {self.node} has drop-type {early["drop-type"]}: expected up to {most}')
-        return early
-
     def start(self, release, files):
         self.install(release)
         self.load_module()
@@ -225,12 +189,7 @@ class Host(Machine):
             if any(before[name] != after[name] for name in before.keys() & after.keys()):
                 sys.exit(f'the releases differ in "{command}": {before}, {after}')
         self.run('paxosctl journal check /dev/vda')
-        started = time.monotonic()
         self.start_group()
-        self.early = {} if self.version else self.count_early_drops(started)
-        self.meetings = sum(bool(peer.version) for peer in others(self))
-        for peer in others(self):
-            peer.meetings += bool(self.version)
 
 
 class JoinedHost(Host):
@@ -294,6 +253,8 @@ def settle():
     for host in hosts:
         wait_under_load(f'the health of node {host.node}',
                         lambda: host.succeeds('paxosctl group health g'))
+        wait_under_load(f'the status at node {host.node}',
+                        lambda: host.succeeds('paxosctl cluster status g'))
     for host in hosts:
         host.load = host.load or Client(host)
     serve()
@@ -301,10 +262,9 @@ def settle():
 
 def check_versions():
     for host in hosts:
-        if host.version:
-            want = {peer.node: peer.version for peer in others(host)}
-            wait_under_load(f'the versions {want} at node {host.node}', lambda: want == {
-                member['node']: member.get('version') for member in host.show('member show g')})
+        want = {peer.node: peer.version for peer in others(host)}
+        wait_under_load(f'the versions {want} at node {host.node}', lambda: want == {
+            member['node']: member.get('version') for member in host.show('member show g')})
 
 
 def check_barriers() -> None:
@@ -337,8 +297,7 @@ def end_step(text, elections):
         host.check_drops()
     new, longest = ballots - earlier, max(host.load.longest for host in hosts)
     print(f'{len(acknowledged)} values, longest pause {longest:.1f} s, new ballots {sorted(new)},',
-          ', '.join(f'{host.release} with drop-type {host.counters()["drop-type"]}'
-                    for host in hosts))
+          ', '.join(host.release for host in hosts))
     if elections not in (None, len(new)) or longest > LONGEST:
         sys.exit(f'{text}: expected {elections} elections, and no pause above {LONGEST} s')
     earlier.update(ballots)
@@ -425,7 +384,7 @@ def set_up_by_hand():
 
 def join():
     text = hosts[0].run(f'paxosctl cluster create g 10.0.0.1 10.0.0.2 10.0.0.3 {SETTINGS} '
-                        f'log-size 2097152 {ENCRYPT} file /first >/dev/null && '
+                        'log-size 2097152 file /first >/dev/null && '
                         'base64 -w 0 /first && echo')
     for host in hosts:
         host.run(f'(umask 077; echo {text.strip()} | base64 -d >/g.cluster) && '
@@ -435,36 +394,40 @@ def join():
         wait_until('a leader', lambda: host.leader() == 1)
 
 
-def end_encryption():
-    wait_under_load('encryption', lambda: all(host.group()['encrypted'] for host in hosts))
+def capture_has_values() -> bool:
+    """Record all packets of all machines for a while. The long values begin with zeros."""
     for host in hosts:
-        host.run('paxosctl group set g encrypt off')
-    wait_under_load('its end', lambda: not any(host.group()['encrypted'] for host in hosts))
-
-
-def check_marked(host):
-    """The other nodes are old, so only their hashes can confirm the log of this one."""
-    wait_under_load('a barrier', lambda: host.succeeds(f'/{OLD}/paxosctl log barrier g'))
-    host.load = Client(host)
+        host.ask_qemu('object-add', **{'qom-type': 'filter-dump'}, id='dump', netdev='net',
+                      file=f'capture.{host.node}')
     serve()
-    faults = host.run('paxosctl -j group health g; true')
-    if 'log-diverged' not in faults or 'equivocation' not in faults:
-        sys.exit(f'node {host.node} is not marked: {faults}')
-    host.run(f'/{OLD}/paxosctl group show g | grep "state voting"')
-    for peer in others(host):
-        wait_under_load('health', lambda: peer.succeeds('paxosctl group health g'))
+    packets = b''
+    for host in hosts:
+        host.ask_qemu('object-del', id='dump')
+        with open(f'capture.{host.node}', 'rb') as file:
+            packets += file.read()
+    if len(packets) < 100_000:
+        sys.exit(f'the capture has only {len(packets)} bytes')
+    return b'0' * 64 in packets
 
 
-def go_back_with_flags(host):
-    host.start('new', host.stop(cut=True, flags=DIVERGED | EQUIVOCATED))
-    check_marked(host)
-    host.start('new', host.stop(cut=True))
-    check_marked(host)
-    print('ok a marked node works with old nodes and an old tool, and keeps its marks', flush=True)
-    host.start(OLD, host.stop(cut=True, flags=OLD_VOTES))
-    end_step('the old release runs on a journal with the new flags', 0)
-    switch(host, 'new')
-    end_step('the host is upgraded again, and has no marks', 0)
+def check_not_switched() -> None:
+    if any(host.group()['encrypt'] for host in hosts) or not capture_has_values():
+        sys.exit('the group is encrypted although a host runs the old release')
+
+
+def await_switch() -> None:
+    def is_over() -> bool:
+        for host in hosts:
+            if 'encrypt-differs' in (said := host.run('paxosctl -j group health g; true')):
+                sys.exit(f'node {host.node} has a fault during the switch: {said}')
+        return all(host.group()['encrypted'] for host in hosts)
+
+    wait_under_load('encryption', is_over)
+
+
+def check_switched() -> None:
+    if not all(host.group()['encrypted'] for host in hosts) or capture_has_values():
+        sys.exit('the group is not encrypted')
 
 
 def upgrade_joined():
@@ -474,21 +437,29 @@ def upgrade_joined():
     end_step('three old hosts join, decide values, and trim their logs', 1)
     switch(three, 'new', away=True)
     end_step('a follower starts the new service, and gets a snapshot from an old one', 0)
-    if OLD == '6dd4abf3':
-        go_back_with_flags(three)
     two.reload()
     end_step('a follower reloads the module under its old service', 0)
-    one.reload()
-    end_step('the leader reloads the module, and hands the lead over', 1)
-    leads = three.leader() == three.node
     three.run('paxosctl group set g dscp 8')
     switch(three, OLD, cut=True, away=True)
     if three.group()['dscp'] != 8:
         sys.exit('the old service has not read the configuration that the new release has stored')
-    end_step('a host goes back after a power cut, and gets a snapshot from a new node', int(leads))
-    if ENCRYPT:
-        end_encryption()
-        end_step('both releases have kept the encryption, and go on without it', 0)
+    end_step('a host goes back after a power cut, and gets a snapshot', 0)
+    one.reload()
+    end_step('the leader reloads the module, and hands the lead over', 1)
+    check_not_switched()
+    leads = three.leader() == three.node
+    switch(three, 'new')
+    await_switch()
+    end_step('the last host is upgraded, and the group switches to encryption', int(leads))
+    check_switched()
+    for host in hosts:
+        wait_under_load('the stored setting',
+                        lambda: host.succeeds('grep -w encrypt /etc/paxos/service/g.conf'))
+    print('ok each host has stored the setting, and a capture shows no value', flush=True)
+    back = next(host for host in hosts if host.node != host.leader())
+    switch(back, OLD, cut=True, away=True)
+    end_step('a host goes back to the old release, and gets a snapshot from a new node', 0)
+    check_switched()
 
 
 def upgrade_by_hand():
@@ -504,8 +475,11 @@ def upgrade_by_hand():
     end_step('a second follower is upgraded', 0)
     hand_over(one)
     end_step('the old node leads two new nodes', 1)
+    check_not_switched()
     switch(one, 'new')
-    end_step('the leader is upgraded', 1)
+    await_switch()
+    end_step('the leader is upgraded, and the group switches to encryption', 1)
+    check_switched()
     back = hosts[one.leader() - 1]
     switch(back, OLD, cut=True, away=True)
     end_step('the leader goes back after a power cut, and gets a snapshot from a new node', 1)
@@ -514,10 +488,12 @@ def upgrade_by_hand():
     leads = back.leader() == back.node
     switch(back, 'new')
     end_step('the old node is upgraded again', int(leads))
+    check_switched()
 
 
 os.chdir(DIRECTORY)
-kind, upgrade = (Host, upgrade_by_hand) if OLD == '193a4f17' else (JoinedHost, upgrade_joined)
+kinds = {'joined': (JoinedHost, upgrade_joined), 'by-hand': (Host, upgrade_by_hand)}
+kind, upgrade = kinds[os.environ['KIND']]
 hosts = [kind(node) for node in NODES]
 draw, numbers = random.Random(int(SEED)), itertools.count(1)
 acknowledged, ballots, earlier = {}, set(), set()
