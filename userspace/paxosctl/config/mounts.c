@@ -285,12 +285,40 @@ int mount_check_lasting(struct ctl *ctl, const char *path)
 	return EXIT_DONE;
 }
 
-/* A line of mountinfo ends with " - TYPE SOURCE OPTIONS", and the first option is "ro" or "rw". */
-static bool is_read_only_line(const char *line)
+/* @options are separated by commas, and end with a newline. */
+static bool options_include(char *options, const char *wanted)
 {
-	const char *options = strrchr(line, ' ');
+	const char *option;
 
-	return options && (!strncmp(options, " ro,", 4) || !strcmp(options, " ro\n"));
+	while ((option = strsep(&options, ",\n")))
+		if (!strcmp(option, wanted))
+			return true;
+	return false;
+}
+
+/* Is the file system of @fd known to have @option? Its options end its line of mountinfo. */
+static bool mount_has_option(int fd, const char *option)
+{
+	struct statx file;
+	bool found = false;
+	char *line = NULL;
+	size_t size = 0;
+	FILE *table;
+
+	if (statx(fd, "", AT_EMPTY_PATH, STATX_MNT_ID, &file) || !(file.stx_mask & STATX_MNT_ID))
+		return false;
+	table = fopen("/proc/self/mountinfo", "re");
+	if (!table)
+		return false;
+	while (getline(&line, &size, table) > 0) {
+		char *last = strrchr(line, ' ');
+
+		if (last && strtoull(line, NULL, 10) == file.stx_mnt_id)
+			found = options_include(last + 1, option);
+	}
+	free(line);
+	fclose(table);
+	return found;
 }
 
 /*
@@ -299,24 +327,12 @@ static bool is_read_only_line(const char *line)
  */
 bool mount_refuses_writes(int fd)
 {
-	bool read_only = false;
 	struct statvfs mount;
-	struct statx file;
-	char *line = NULL;
-	size_t size = 0;
-	FILE *table;
 
-	if (fstatvfs(fd, &mount) || !(mount.f_flag & ST_RDONLY))
-		return false;
-	if (statx(fd, "", AT_EMPTY_PATH, STATX_MNT_ID, &file) || !(file.stx_mask & STATX_MNT_ID))
-		return false;
-	table = fopen("/proc/self/mountinfo", "re");
-	if (!table)
-		return false;
-	while (getline(&line, &size, table) > 0)
-		if (strtoull(line, NULL, 10) == file.stx_mnt_id)
-			read_only = is_read_only_line(line);
-	free(line);
-	fclose(table);
-	return read_only;
+	return !fstatvfs(fd, &mount) && mount.f_flag & ST_RDONLY && mount_has_option(fd, "ro");
+}
+
+bool mount_skips_flushes(int fd)
+{
+	return mount_has_option(fd, "nobarrier");
 }
