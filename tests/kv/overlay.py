@@ -17,6 +17,7 @@ done
 umount --lazy $0
 echo 127.0.0.1 localhost >/etc/hosts
 install /dev/stdin /usr/sbin/policy-rc.d <<<$'#!/bin/sh\\nexit 101'
+groupadd --force --system paxos-kv-clients
 DEBIAN_FRONTEND=noninteractive "$@" --no-download"""
 
 
