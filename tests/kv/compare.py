@@ -56,9 +56,10 @@ LOGIN_ERRORS = ["etcdserver: " + text for text in (
     "root user does not have root role")]
 # etcd 3.5.16 checks no right for these, and U3 or U4 does. Nor does it for a change of the alarms.
 # It also takes an empty password, and ignores the hash in a UserAdd that has no password.
-STRICTER = NESTED, PREVIOUS, LEASE, RENEWAL, OPEN_WATCH, COMPACT = (
+# logins.py compares the rights with a later etcd.
+STRICTER = NESTED, PREVIOUS, LEASE, RENEWAL, OPEN_WATCH, COMPACT, NO_LOGIN, LIST = (
     "a nested Txn", "prev_kv in a Txn", "a lease in a Txn", "the keys of a renewal",
-    "the open range of a watch", "Compact")
+    "the open range of a watch", "Compact", "a lease without a login", "the list of leases")
 WATCH_ENDS = ["mvcc: watcher range is empty",
               "mvcc: duplicate watch ID provided on the WatchStream", "compacted", "cancelled"]
 # The gateway also has these paths.
@@ -520,17 +521,32 @@ class Logins:
             yield from ((RENEWAL, item) for item in self.lease_puts(fields["ID"]))
         elif method == "Watch" and fields.get("range_end") == b"\0":
             yield OPEN_WATCH, {"request_range": {"key": fields["key"] or b"\0", "range_end": b"\0"}}
-        elif method == "Compact" and not self.etcd.rpc.token:
-            yield COMPACT, {"request_range": {"key": b"a"}}
+        elif method == "LeaseLeases":
+            for lease in self.inspector.call("LeaseLeases").get("leases", []):
+                yield from ((LIST, {"request_range": item["request_put"]})
+                            for item in self.lease_puts(lease["ID"]))
+
+    def denial(self, method, **fields):
+        try:
+            self.etcd.rpc.call(method, **fields)
+        except Refused as error:
+            if error.text in LOGIN_ERRORS:
+                return error.text
+        return None
 
     def refusal(self, method, fields):
-        """Ask etcd for these rights, in a branch that is not taken."""
-        for kind, operation in self.unchecked(method, fields) if self.is_strict else ():
-            try:
-                self.etcd.rpc.call("Txn", failure=[operation])
-            except Refused as error:
-                if error.text in LOGIN_ERRORS:
-                    return kind, error.text
+        """Ask etcd for these rights, with requests that change nothing."""
+        if not self.is_strict:
+            return None, None
+        if method == "Compact" and (text := self.denial("UserList")):
+            return COMPACT, text
+        if method.startswith("Lease"):
+            text = self.denial("Range", key=b"a")
+            if text and "permission denied" not in text:
+                return NO_LOGIN, text
+        for kind, operation in self.unchecked(method, fields):
+            if text := self.denial("Txn", failure=[operation]):
+                return kind, text
         return None, None
 
     def answer_of(self, side, method, fields):

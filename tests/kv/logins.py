@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The obligations U1 to U9 of Documentation/spec/kv.rst, and the commands that take a login."""
+"""logins.py ETCD: the obligations U1 to U9 of Documentation/spec/kv.rst, and the commands that take
+a login. ETCD is a release with the permission checks of 3.5.28.
+"""
 
 import base64
 import concurrent.futures
@@ -12,6 +14,7 @@ import select
 import shutil
 import ssl
 import subprocess
+import sys
 import tempfile
 import time
 
@@ -158,8 +161,9 @@ def u2_server_catches_up_with_a_token():
 
 
 def u3_each_method_has_its_right():
-    anybody = {"Authenticate", "Status", "MemberList", "LeaseGrant", "LeaseRevoke", "LeaseLeases",
-               "LeaseKeepAlive", "LeaseTimeToLive", "Alarm", "Watch"}
+    anybody = {"Authenticate", "MemberList", "Watch"}
+    any_user = {"Status", "LeaseGrant", "LeaseRevoke", "LeaseLeases", "LeaseKeepAlive",
+                "LeaseTimeToLive", "Alarm"}
     key = {"key": b"a"}
     fields = {"Range": key, "Put": key, "DeleteRange": key, "Unlock": key,
               "Txn": {"compare": [key]}}
@@ -184,7 +188,7 @@ def u3_each_method_has_its_right():
         checked = 0
         for (code, text), shown in (NO_NAME, None), (DENIED, app), (BAD_TOKEN, "x" + app):
             rpc, gateway = Rpc(server.url, token=shown), Gateway(server.url, token=shown)
-            for method in methods().keys() - anybody - ({"Compact"} if shown == app else set()):
+            for method in methods().keys() - anybody - (any_user if shown == app else set()):
                 # As in etcd, Lock and Election give the code Unknown.
                 wanted = code if "etcdserverpb" in methods()[method][0] else 2, text
                 for client in [rpc] + [gateway] * (method in PATHS):
@@ -201,15 +205,17 @@ def u3_each_method_has_its_right():
         assert server.refusals().keys() == {"right"}
 
         for client in server.rpc, Gateway(server.url):
+            client.call("MemberList")
+        for client in Rpc(server.url, token=app), Gateway(server.url, token=app):
             lease = {"ID": client.call("LeaseGrant", TTL=60)["ID"]}
-            for method in "Status", "MemberList", "LeaseLeases", "Alarm":
+            for method in "Status", "LeaseLeases", "Alarm":
                 client.call(method)
             for method in "LeaseKeepAlive", "LeaseTimeToLive", "LeaseRevoke":
                 assert not refusal_of(client, method, **lease)
         for path in "/health", "/readyz", "/livez", "/version", "/metrics":
             assert Gateway(server.url).request(path)[0] == 200
         app = Rpc(server.url, token=app)
-        app.call("Compact", revision=1)
+        root.call("Compact", revision=1)
         assert app.call("UserGet", name="app")["roles"] == ["app"]
         assert app.call("RoleGet", role="app")["perm"] == [APP | {"permType": "READWRITE"}]
         refuses(*DENIED, app.call, "RoleGet", role="root")
@@ -217,6 +223,101 @@ def u3_each_method_has_its_right():
         assert "is healthy" in subprocess.run(
             etcdctl_line(server.url, "--user=app:secret", "endpoint", "health"), text=True,
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=PATIENCE).stdout
+
+
+def refusals_of_each_call(server):
+    """Map each caller and call to the text with which the server denies it, or to None."""
+    root, key, foreign = enable(server, password="secret"), {"key": b"app/a"}, {"key": b"b"}
+    add_user(root, "guest", password="secret")
+    callers = {"nobody": None, "forger": "bad.1", "guest": token(root, "guest"),
+               "app": token(root, "app")}
+    leases = {"an empty lease": None, "a lease of app": key, "a foreign lease": foreign}
+    leader = {"leader": key | {"name": b"app", "rev": 1, "lease": 1}}
+    usual = dict.fromkeys(("Range", "Put", "DeleteRange", "Unlock"), key) | {
+        "Txn": {"compare": [key]}, "Watch": {"create_request": key}, "Compact": {"revision": 1},
+        "LeaseGrant": {"TTL": 600}, "Resign": leader, "Proclaim": leader,
+        "Lock": {"name": b"app/lock", "lease": 1}, "Campaign": {"name": b"app/vote", "lease": 1},
+        "Leader": {"name": b"app/vote"}, "Observe": {"name": b"app/vote"},
+        "Authenticate": {"name": "app", "password": "secret"},
+        "UserAdd": {"name": "new", "password": "a"}, "UserGet": {"name": "app"},
+        "UserChangePassword": {"name": "app", "password": "a"}, "RoleGet": {"role": "app"},
+        "MemberAdd": {"peerURLs": ["http://127.0.0.1:1"]}}
+    calls = {method: (method, usual.get(method, {})) for method in methods()} | {
+        "raising an alarm": ("Alarm", {"action": 1, "alarm": 1}),
+        "ending an alarm": ("Alarm", {"action": 2, "alarm": 1}),
+        "a nested Txn": ("Txn", {"success": [{"request_txn": {"success": [put(b"b")]}}]})}
+    found = {}
+
+    def note(name, method, fields):
+        stream = client.listen(method, **fields)
+        try:
+            answer = stream.next() or {}
+            # U4: over gRPC, a renewal without the right gets no TTL, and the stream goes on.
+            is_void = method == "LeaseKeepAlive" and fields and "TTL" not in answer
+            text = DENIED[1] if is_void else answer.get("cancel_reason", "")
+        except Refused as error:
+            text = "unimplemented" if error.code == 12 else error.text
+        stream.close()
+        found[caller, name] = next((each for each in (
+            "unimplemented", "permission denied", "user name is empty", "invalid auth token")
+            if each in text), None)
+
+    for caller, shown in callers.items():
+        client = Rpc(server.url, token=shown)
+        root.call("LeaseGrant", ID=1, TTL=600)
+        for name, call in calls.items():
+            note(name, *call)
+        root.call("LeaseRevoke", ID=1)
+        for name, attached in leases.items():
+            lease = {"ID": root.call("LeaseGrant", TTL=600)["ID"]}
+            if attached:
+                root.call("Put", lease=lease["ID"], **attached)
+            note(f"the keys of {name}", "LeaseTimeToLive", lease | {"keys": True})
+            note(f"LeaseLeases with {name}", "LeaseLeases", {})
+            note(f"a Txn with {name}", "Txn", {"failure": [put(b"app/b", lease=lease["ID"])]})
+            for method in "LeaseTimeToLive", "LeaseKeepAlive", "LeaseRevoke":
+                note(f"{method} of {name}", method, lease)
+            outcome(root.call, "LeaseRevoke", **lease)
+    return found
+
+
+def u3_each_call_is_denied_as_by_a_recent_etcd():
+    # Patroni asks for the members before it logs in. etcd 3.5.32 gives Status to each user, too.
+    allowed = {("nobody", "MemberList"), ("forger", "MemberList"), ("guest", "Status"),
+               ("app", "Status")}
+    # etcd ends this stream without a reason.
+    allowed |= {(caller, "Observe") for caller in ("nobody", "forger", "guest")}
+    with Etcd(None, "--bcrypt-cost=4", program=sys.argv[1]) as etcd, Group(1) as group:
+        theirs, ours = refusals_of_each_call(etcd), refusals_of_each_call(group[1])
+    assert theirs["guest", "Compact"] and theirs["nobody", "LeaseGrant"], "this etcd is too old"
+    differences = {call: (text, ours[call]) for call, text in theirs.items()
+                   if ours[call] not in (text, "unimplemented") and call not in allowed}
+    assert not differences, differences
+    ktap.note(f"{len(ours)} calls, of which etcd denies {sum(map(bool, theirs.values()))}")
+
+
+def u3_server_that_is_behind_lets_no_user_compact():
+    with Group() as group:
+        root = enable(group[1])
+        root.call("UserGrantRole", user="app", role="root")
+        app = login(group[3], "app")
+        revision = app.call("Put", key=b"a")["header"]["revision"]
+        assert behind(group, lambda: root.call("UserRevokeRole", name="app", role="root"),
+                      lambda _: outcome(app.call, "Compact", revision=revision)) == [DENIED]
+
+
+def u3_server_without_a_store_grants_no_lease():
+    """The log does not refuse this entry, so the server must first learn that logins are on."""
+    def start_anew():
+        group[3].stop()
+        shutil.rmtree(group[3].data)
+        group[3].start(ready=False)
+
+    with Group() as group:
+        root = enable(group[1])
+        assert behind(group, start_anew, lambda _: outcome(
+            Gateway(group[3].url).call, "LeaseGrant", TTL=60)) == [NO_NAME]
+        assert "leases" not in root.call("LeaseLeases")
 
 
 def u4_each_key_needs_its_right():
@@ -250,6 +351,7 @@ def u4_each_key_needs_its_right():
                 refuses(*DENIED, app.call, "Txn", success=[{"request_txn": {"compare": [fields]}}])
                 assert DENIED[1] in app.watch(**fields).next()["cancel_reason"]
         refuses(*DENIED, app.call, "LeaseTimeToLive", ID=2, keys=True)
+        refuses(*DENIED, app.call, "LeaseLeases")
         for method in "LeaseRevoke", "LeaseKeepAlive":
             refuses(*DENIED, app.call, method, ID=3)
             refuses(*NO_NAME, Gateway(group[1].url).call, method, ID=3)
@@ -271,6 +373,8 @@ def u4_each_key_needs_its_right():
         app.call("Unlock", key=app.call("Lock", name=b"app/lock", lease=1)["key"])
         app.call("LeaseKeepAlive", ID=1)
         app.call("LeaseRevoke", ID=1)
+        root.call("LeaseRevoke", ID=2)
+        assert app.call("LeaseLeases")["leases"] == [{"ID": 3}]
 
 
 def u5_watch_ends_with_its_right():
@@ -554,7 +658,8 @@ def u7_user_without_a_password_cannot_log_in():
 def u7_burst_of_logins_stops_no_renewal():
     with Group(1) as group:
         server = group[1]
-        add_user(enable(server), "slow", hashedPassword=SLOW)
+        server.rpc = enable(server)
+        add_user(server, "slow", hashedPassword=SLOW)
         server.call("LeaseGrant", ID=1, TTL=600)
         path, request, _ = methods()["Authenticate"]
         crowd = Rpc(server.url).channel
@@ -659,14 +764,14 @@ class Outside:
 
 def u9_stranger_gets_only_probes_and_the_way_to_a_login():
     probes = {"/health", "/livez", "/readyz", "Check"}
-    public = probes | {"/version", "Status", "MemberList", "Authenticate"}
+    public = probes | {"/version", "MemberList", "Authenticate"}
     with Group(1, start=False) as group:
         outside = Outside(group[1])
         assert outside.serves(GUARDED[1]) == probes
         root = enable(group[1])
         assert outside.serves(NO_NAME[1]) == public
         assert outside.serves(BAD_TOKEN[1], "x" + root.token) == public
-        assert "leases" not in group[1].call("LeaseLeases")
+        assert "leases" not in root.call("LeaseLeases")
         app = outside.json(token(outside.rpc(), "app"))
         app.call("Put", key=b"app/a", lease=app.call("LeaseGrant", TTL=600)["ID"])
         refuses(*DENIED, app.call, "Put", key=b"a")
@@ -822,7 +927,8 @@ def certificate_names_its_user():
         assert len(events(early, 2)) == 2
         for client in clients("stranger"):
             refuses(*DENIED, client.call, "Range", **APP)
-            refuses(*DENIED, client.call, "Compact", revision=1)
+            refuses(9, "etcdserver: user name not found", client.call, "Compact", revision=1)
+            client.call("Status")
         for client in clients("app", root.token):
             client.call("Put", key=b"a")
         for client in clients("root", "bad"):

@@ -24,6 +24,7 @@ struct method {
 	/* May check or change the request. NULL = BY_LOG if there is @entry, or AFTER_BARRIER. */
 	enum way (*way)(void *request, enum error *error);
 	right_cb right;				/* U3: NULL = only root may call it */
+	bool exceeds_apply;			/* "apply" requires less than @right */
 	bool is_stream;
 	bool takes_one;				/* only the answers are a stream */
 };
@@ -127,22 +128,23 @@ static const struct method methods[] = {
 	{ ETCD "KV/DeleteRange", "/kv/deleterange", &kv__delete__descriptor,
 	  &kv__delete_response__descriptor, KV__ENTRY__IS_DELETE_RANGE, .right = right_delete },
 	{ ETCD "KV/Compact", "/kv/compaction", &kv__compact__descriptor,
-	  &kv__header_response__descriptor, KV__ENTRY__IS_COMPACT, .right = right_login },
+	  &kv__header_response__descriptor, KV__ENTRY__IS_COMPACT, .exceeds_apply = true },
 	{ ETCD "Watch/Watch", "/watch", &kv__watch__descriptor, &kv__watch_response__descriptor,
 	  .serve = watch_serve, .way = local_way, .is_stream = true, .right = right_watch },
 	{ ETCD "Lease/LeaseGrant", "/lease/grant", &kv__grant__descriptor,
 	  &kv__lease_response__descriptor, KV__ENTRY__IS_GRANT, .way = grant_way,
-	  .right = right_grant },
+	  .right = right_identity, .exceeds_apply = true },
 	{ ETCD "Lease/LeaseRevoke", "/lease/revoke", &kv__lease_id__descriptor,
-	  &kv__header_response__descriptor, KV__ENTRY__IS_REVOKE, .right = right_revoke },
+	  &kv__header_response__descriptor, KV__ENTRY__IS_REVOKE, .right = right_change_lease,
+	  .exceeds_apply = true },
 	{ ETCD "Lease/LeaseKeepAlive", "/lease/keepalive", &kv__lease_id__descriptor,
 	  &kv__lease_response__descriptor, KV__ENTRY__IS_RENEW, .is_stream = true,
-	  .right = right_renew },
+	  .right = right_change_lease, .exceeds_apply = true },
 	{ ETCD "Lease/LeaseTimeToLive", "/lease/timetolive", &kv__time_to_live__descriptor,
 	  &kv__time_to_live_response__descriptor, .serve = time_to_live_serve,
 	  .right = right_time_to_live },
 	{ ETCD "Lease/LeaseLeases", "/lease/leases", &kv__empty__descriptor,
-	  &kv__leases_response__descriptor, .serve = leases_serve, .right = right_none },
+	  &kv__leases_response__descriptor, .serve = leases_serve, .right = right_leases },
 	{ ETCD "Cluster/MemberList", "/cluster/member/list", &kv__member_list__descriptor,
 	  &kv__member_list_response__descriptor, .serve = members_serve, .way = members_way,
 	  .right = right_none },
@@ -151,7 +153,7 @@ static const struct method methods[] = {
 	  .right = right_alarm },
 	{ ETCD "Maintenance/Status", "/maintenance/status", &kv__empty__descriptor,
 	  &kv__status_response__descriptor, .serve = status_serve, .way = local_way,
-	  .right = right_none },
+	  .right = right_identity },
 	{ ETCD "Maintenance/Defragment", "/maintenance/defragment", &kv__empty__descriptor,
 	  &kv__header_response__descriptor, .serve = defragment_serve, .way = local_way },
 	{ ETCD "Maintenance/MoveLeader", "/maintenance/transfer-leadership",
@@ -281,12 +283,12 @@ bool method_is_meant(const struct call *call)
 	return call->is_grpc || after(call->path, "/v3/") || after(call->path, "/v3beta/");
 }
 
-/* U9. Patroni asks for the members before it logs in. */
+/* U9. Patroni asks for the members before it logs in, so MemberList needs no right either. */
 static enum guard guard_of(const struct method *m)
 {
 	if (m->serve == health_check_serve || m->serve == health_watch_serve)
 		return GUARD_NONE;
-	if (m->serve == authenticate_serve || m->serve == status_serve || m->serve == members_serve)
+	if (m->serve == authenticate_serve || m->serve == members_serve)
 		return GUARD_LOGINS_ON;
 	return GUARD_LOGIN;
 }
@@ -412,6 +414,9 @@ static bool is_in_doubt(struct call *call, const void *request, enum way way)
 		return true;
 	if (m->right == right_none)
 		return false;
+	/* Here an old store must not allow anything either. A Compact is rare, and is final. */
+	if (m->exceeds_apply && (!server.serving || m->entry == KV__ENTRY__IS_COMPACT))
+		return true;
 	if ((way != AT_ONCE || m->is_stream || !server.serving) && caller_may_be_ahead(call))
 		return true;
 	return server.store && call_check(call, m->right, request);

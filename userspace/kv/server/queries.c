@@ -65,7 +65,7 @@ static enum error leases_query(const void *request, struct answer *a)
 
 void leases_serve(struct call *call, const void *request)
 {
-	query_serve(call, request, leases_query, right_none);
+	query_serve(call, request, leases_query, right_leases);
 }
 
 /* The loopback of another host is out of reach. Only in a sandbox do servers share a host. */

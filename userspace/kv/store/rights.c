@@ -185,7 +185,7 @@ static enum error need_lease(const struct actor *who, enum access access, int64_
 	return who->fault ? : count_denied(who, access, l) ? ERR_DENIED : ERR_NONE;
 }
 
-/* As in etcd, some requests need no login, and still fail with a token that is not valid. */
+/* A request that needs no login still fails with a token that is not valid. */
 static enum error need_no_bad_token(const struct actor *who)
 {
 	return who->fault == ERR_TOKEN ? ERR_TOKEN : ERR_NONE;
@@ -209,6 +209,13 @@ enum error right_login(const struct actor *who, const void *request)
 {
 	(void)request;
 	return who->fault;
+}
+
+/* As in etcd, the name in a certificate suffices, even if no user has it. */
+enum error right_identity(const struct actor *who, const void *request)
+{
+	(void)request;
+	return who->fault == ERR_DENIED ? ERR_NONE : who->fault;
 }
 
 enum error right_read_span(const struct actor *who, const void *span)
@@ -323,34 +330,40 @@ enum error right_leader(const struct actor *who, const void *request)
 	return need_candidates(who, ((const Kv__Leader *)request)->name);
 }
 
-enum error right_grant(const struct actor *who, const void *request)
-{
-	(void)request;
-	return need_no_bad_token(who);
-}
-
-enum error right_renew(const struct actor *who, const void *request)
+static enum error right_lease_keys(const struct actor *who, const void *request)
 {
 	return need_lease(who, RIGHT_WRITE, ((const Kv__LeaseId *)request)->id);
 }
 
-enum error right_revoke(const struct actor *who, const void *request)
+enum error right_change_lease(const struct actor *who, const void *request)
 {
-	return need_no_bad_token(who) ? : right_renew(who, request);
+	return right_identity(who, request) ? : right_lease_keys(who, request);
 }
 
 enum error right_time_to_live(const struct actor *who, const void *request)
 {
 	const Kv__TimeToLive *r = request;
 
-	return r->keys ? who->fault ? : need_lease(who, RIGHT_READ, r->id) : ERR_NONE;
+	if (!r->keys)
+		return right_identity(who, request);
+	return who->fault ? : need_lease(who, RIGHT_READ, r->id);
 }
 
-/* Probes list the alarms, and Status has them too. */
+/* As in etcd, the list is only for a user who may read the keys of all leases. */
+enum error right_leases(const struct actor *who, const void *request)
+{
+	enum error error = right_identity(who, request);
+	const struct node *n;
+
+	for (n = who->store->leases.first; n && !error; n = n->next)
+		error = need_lease(who, RIGHT_READ, container_of(n, struct lease, node)->id);
+	return error;
+}
+
 enum error right_alarm(const struct actor *who, const void *request)
 {
 	if (((const Kv__Alarm *)request)->action == KV__ALARM__ACTION__GET)
-		return need_no_bad_token(who);
+		return right_identity(who, request);
 	return right_root(who, request);
 }
 
@@ -399,7 +412,22 @@ enum error rights_check(const struct store *s, const Kv__Caller *caller, right_c
 	return (right ? : right_root)(&who, request);
 }
 
-/* No client can send the last three. */
+static enum error right_grant_entry(const struct actor *who, const void *request)
+{
+	(void)request;
+	return need_no_bad_token(who);
+}
+
+static enum error right_revoke_entry(const struct actor *who, const void *request)
+{
+	return need_no_bad_token(who) ? : right_lease_keys(who, request);
+}
+
+/*
+ * E3: these rights are part of the format, because each release must apply an entry alike. For
+ * Compact and for leases, a server requires more before it submits the entry (U3). No client can
+ * send the last three kinds.
+ */
 static right_cb entry_right(const Kv__Entry *e)
 {
 	switch (e->is_case) {
@@ -412,11 +440,11 @@ static right_cb entry_right(const Kv__Entry *e)
 	case KV__ENTRY__IS_COMPACT:
 		return right_login;
 	case KV__ENTRY__IS_GRANT:
-		return right_grant;
+		return right_grant_entry;
 	case KV__ENTRY__IS_REVOKE:
-		return right_revoke;
+		return right_revoke_entry;
 	case KV__ENTRY__IS_RENEW:
-		return right_renew;
+		return right_lease_keys;
 	case KV__ENTRY__IS_EXPIRY:
 	case KV__ENTRY__IS_SERVER:
 		return right_none;
