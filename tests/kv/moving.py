@@ -26,6 +26,7 @@ ETCDUTL = pathlib.Path(os.environ["ETCD"]).with_name("etcdutl")
 CLOSED = 3, "etcdserver: user name is empty"
 SKIP = "--skip-hash-check"
 ROOT = "--user", "root", "--password-file", "-"
+LOWER = "--lower-revision"
 TO_ROOT = "--to-user", "root", "--to-password-file", "-"
 
 
@@ -318,13 +319,12 @@ def export_copies_all_and_closes_etcd():
         wanted = contents(close(group[1]))
         for program, user, other in zip(RELEASES, ("root", "admin"), ("admin", "root")):
             with etcd_of(program) as etcd:
-                line = "--export", etcd.url, "--password-file", "-", "--user"
-                assert "--user root" in tool(group[1], *line[:2], status=2)
+                line = "--export", etcd.url, LOWER, "--password-file", "-", "--user"
+                assert "--user root" in tool(group[1], *line[:3], status=2)
                 assert "permission denied" in tool(group[1], *line, "bob", status=2)
                 said = tool(group[1], *line, user)
                 assert f"exported {len(wanted[0])} keys and 2 leases" in said, said
                 assert set(re.findall(r'"(\w+)" needs a new', said)) == {other, "bob", "certified"}
-                assert "--bump-revision 1000066 " in said, said
                 refuses(*CLOSED, Rpc(etcd.url).call, "Range", **ALL)
                 refuses(None, None, login, etcd, "bob", "")
                 assert contents(login(etcd, user)) == wanted
@@ -347,7 +347,7 @@ def export_needs_an_empty_etcd():
             for words in "user add root:other", "auth enable":
                 output(etcdctl_line(etcd.url, *words.split()))
             assert "--to-user root" in tool(group[1], "--export", etcd.url, *ROOT, status=2)
-            tool(group[1], "--export", etcd.url, *ROOT, *TO_ROOT, input="secret\nother\n")
+            tool(group[1], "--export", etcd.url, LOWER, *ROOT, *TO_ROOT, input="secret\nother\n")
             assert contents(login(etcd, "root", "other")) == wanted
 
 
@@ -373,7 +373,7 @@ def export_with_certificates_needs_a_password_for_etcd():
 def failed_export_leaves_etcd_closed():
     with Group(1) as group, etcd_of(None, "--max-request-bytes=9000") as etcd:
         close(group[1]).call("Put", key=b"big", value=bytes(10_000))
-        said = tool(group[1], "--export", etcd.url, *ROOT, status=2)
+        said = tool(group[1], "--export", etcd.url, LOWER, *ROOT, status=2)
         assert 'key "big"' in said and "not complete" in said, said
         refuses(*CLOSED, Rpc(etcd.url).call, "Range", **ALL)
 
@@ -413,6 +413,7 @@ def export_finds_each_difference_but_lets_leases_end():
             ("store", "Put", {"key": b"a"}, 'key "a" differs'),
             ("store", "Put", {"key": b"b"}, 'key "b" differs'),
             ("store", "Put", {"key": b"c", "lease": 7}, 'key "c" differs'),
+            ("store", "Put", {"key": b"a", "value": b"marked"}, "has written during the export"),
             ("etcd", "Put", {"key": b"c"}, 'key "c" differs'),
             ("etcd", "LeaseRevoke", {"ID": 7}, 'lease "7" differs'),
             ("store", "RoleAdd", {"name": "new"}, '"new" differs'),
@@ -431,7 +432,7 @@ def export_finds_each_difference_but_lets_leases_end():
             store.call("UserAdd", name="bob", options={"no_password": True})
             with before_first_key(etcd, lambda: [clients[side].call(method, **fields)
                                                  for side in sides.split()]) as url:
-                said = tool(store, "--export", url, status=2 * ("differs" in text))
+                said = tool(store, "--export", url, LOWER, status=2 * ("ended" not in text))
                 assert text in said, said
 
 
@@ -449,7 +450,7 @@ def export_of_a_full_store_outlasts_its_leases() -> None:
         store.tool("--set", f"quota={used_by(store)}")
         refuses(8, None, put, store)
         with before_first_key(etcd, end_lease) as url:
-            assert "exported 70 keys" in tool(store, "--export", url)
+            assert "exported 70 keys" in tool(store, "--export", url, LOWER)
         Rpc(etcd.url).call("LeaseRevoke", ID=7)
         assert contents(Rpc(etcd.url)) == contents(store)
 
@@ -460,8 +461,15 @@ def export_asks_again_for_a_page_that_the_store_gives_up() -> None:
             group[1].call("Put", key=b"marked%d" % n)
         reset = threading.Event()
         with before_first_key(group[1], reset.set, resets=True) as url:
-            assert "exported 10 keys" in tool(group[1], "--export", etcd.url, "--endpoint", url)
+            said = tool(group[1], "--export", etcd.url, LOWER, "--endpoint", url)
+            assert "exported 10 keys" in said
         assert reset.is_set()
+
+
+def is_not_served(server: Server) -> None:
+    for method, fields in ("Range", ALL), ("Put", {"key": b"a"}), ("HashKV", {}), ("Snapshot", {}):
+        assert "import" in refuses(14, None, Gateway(server.url).call, method, **fields).text
+    assert not server.is_ready()
 
 
 def import_keeps_to_one_revision() -> None:
@@ -471,10 +479,57 @@ def import_keeps_to_one_revision() -> None:
             source.call("Put", key=b"marked%d" % n)
         with before_first_key(etcd, lambda: source.call("Compact", revision=put(source))) as url:
             assert "snapshot save" in tool(group[1], "--import", url, status=2)
-        wanted = contents(source)
-        with before_first_key(etcd, lambda: source.call("DeleteRange", **ALL)) as url:
-            assert "are not imported" in tool(group[1], "--import", url)
-        assert contents(group[1]) == wanted
+        is_not_served(group[1])
+
+
+def import_fails_after_each_write_but_lets_leases_end() -> None:
+    new, end = {"key": b"new"}, ("LeaseRevoke", {"ID": 7})
+    for requests, text in (
+            ([("Put", new)], 'key "new" has changed'),
+            ([("Put", {"key": b"marked0", "value": b"1"})], 'key "marked0" has changed'),
+            ([("DeleteRange", {"key": b"marked9"})], 'key "marked9" has changed'),
+            ([("DeleteRange", {"key": b"leased"})], 'key "leased" has changed'),
+            ([("Put", new), ("LeaseRevoke", {"ID": 8})], 'key "new" has changed'),
+            ([("Put", new), ("DeleteRange", new), end], "has written during the import"),
+            ([("LeaseGrant", {"TTL": 600})], "has written during the import"),
+            ([("RoleAdd", {"name": "late"})], "has written during the import"),
+            ([end], "imported 11 keys")):
+        with etcd_of() as etcd, Group(1) as group:
+            source, fails = Rpc(etcd.url), "imported" not in text
+            for lease in 7, 8:
+                source.call("LeaseGrant", ID=lease, TTL=600)
+            source.call("Put", key=b"leased", lease=7)
+            for n in range(10):
+                source.call("Put", key=b"marked%d" % n)
+            with before_first_key(etcd, lambda: [source.call(method, **fields)
+                                                 for method, fields in requests]) as url:
+                said = tool(group[1], "--import", url, status=2 * fails)
+            assert text in said, said
+            if fails:
+                is_not_served(group[1])
+                tool(group[1], "--import", etcd.url)
+                assert contents(group[1]) == contents(source)
+
+
+def import_without_the_role_root_changes_nothing() -> None:
+    for program in RELEASES:
+        with etcd_of(program) as etcd, Group(1) as group:
+            close(etcd).call("RoleGrantPermission", name="app", perm=ALL)
+            line = "--import", etcd.url, "--from-user", "bob", "--from-password-file", "-"
+            assert "--from-user root" in tool(group[1], *line, status=2)
+            assert "--from-user root" in tool(group[1], *line[:2], status=2)
+            assert put(group[1]) == 2
+
+
+def export_to_a_lower_revision_changes_nothing() -> None:
+    with etcd_of() as etcd, Group(1) as group:
+        revision, target = put(close(group[1])), Rpc(etcd.url)
+        said = tool(group[1], "--export", etcd.url, *ROOT, status=2)
+        assert f"--bump-revision {revision + 10**6} " in said and LOWER in said, said
+        assert contents(target) == ([], {}, {}, {})
+        target.call("Put", key=b"a")
+        target.call("DeleteRange", key=b"a")
+        assert "exported 1 keys" in tool(group[1], "--export", etcd.url, *ROOT)
 
 
 def names_of_any_shape_are_all_copied() -> None:
@@ -485,7 +540,7 @@ def names_of_any_shape_are_all_copied() -> None:
             old[1].call("Txn", success=[{"request_put": {"key": k}} for k in crowded[at:at + 100]])
         for key in *around, *(sorted(crowded)[n] + bytes(1_100_000) for n in (0, 123)):
             old[1].call("Put", key=key)
-        tool(old[1], "--export", etcd.url)
+        tool(old[1], "--export", etcd.url, LOWER)
         tool(new[1], "--import", etcd.url)
         assert contents(new[1]) == contents(old[1])
 
@@ -497,7 +552,8 @@ def large_values_after_small_ones_need_little_memory() -> None:
             old[1].call("Put", key=b"a%d" % n)
         for n in range(60):
             old[1].call("Put", key=b"b%d" % n, value=bytes(1_000_000))
-        assert "exported 190 keys" in output([*limited, *old[1].tool_line("--export", etcd.url)])
+        export = old[1].tool_line("--export", etcd.url, LOWER)
+        assert "exported 190 keys" in output([*limited, *export])
         assert "imported 190 keys" in output([*limited, *new[1].tool_line("--import", etcd.url)])
 
 
@@ -536,4 +592,6 @@ ktap.run([e14_each_file_brings_its_settings_and_short_revisions, e14_long_revisi
           export_of_a_full_store_outlasts_its_leases, import_keeps_to_one_revision,
           export_asks_again_for_a_page_that_the_store_gives_up, names_of_any_shape_are_all_copied,
           large_values_after_small_ones_need_little_memory,
+          import_fails_after_each_write_but_lets_leases_end,
+          import_without_the_role_root_changes_nothing, export_to_a_lower_revision_changes_nothing,
           way_back_of_the_manual_keeps_the_revision_from_falling])

@@ -25,7 +25,7 @@ KV = {
     "0.5": "token-idle= to-cert= to-key= to-ca= to-user= to-password-file= export=",
     "0.6": "skip-hash-check",
     "0.8": "listen-failover=",
-    "0.9": "crl= keep-ports=",
+    "0.9": "lower-revision crl= keep-ports=",
 }
 CTL = {"0.1": "all batch= help json netns= pretty statistics timestamp Version", "0.5": "version"}
 EXAMPLE = {"0.2": "address= port= timeout= help"}

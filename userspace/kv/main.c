@@ -231,7 +231,7 @@ int main(int argc, char **argv)
 			admin_import(&options.from, &options.to);
 		break;
 	case EXPORT:
-		admin_export(&options.to, &options.target);
+		admin_export(&options.to, &options.target, options.lowers_revision);
 		break;
 	case CHECK:
 		admin_check(&options.file);

@@ -21,7 +21,7 @@ static const char usage[] =
 	"       paxos-kv --import URL [SOURCE] [CLIENT]\n"
 	"       paxos-kv --import FILE [--skip-hash-check] [CLIENT]\n"
 	"       paxos-kv --drop-import [CLIENT]\n"
-	"       paxos-kv --export URL [TARGET] [CLIENT]\n"
+	"       paxos-kv --export URL [--lower-revision] [TARGET] [CLIENT]\n"
 	"       paxos-kv --check FILE [--skip-hash-check]\n"
 	"       paxos-kv --reset-root GROUP [--password-file FILE]\n"
 	"       paxos-kv --keep-ports GROUP\n"
@@ -59,6 +59,7 @@ enum id {
 	O_CERT, O_KEY, O_CA, O_ENDPOINT, O_FROM_CERT, O_FROM_KEY, O_FROM_CA,
 	O_USER, O_PASSWORD, O_FROM_USER, O_FROM_PASSWORD,
 	O_TO_CERT, O_TO_KEY, O_TO_CA, O_TO_USER, O_TO_PASSWORD, O_SKIP_HASH,
+	O_LOWER_REVISION,
 	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_EXPORT, O_RESET_ROOT, O_CHECK, O_KEEP_PORTS,
 	O_HELP, O_VERSION, OPTIONS,
 };
@@ -97,6 +98,7 @@ static const struct {
 	[O_TO_USER] = { "to-user", true, EXPORT },
 	[O_TO_PASSWORD] = { "to-password-file", true, EXPORT },
 	[O_SKIP_HASH] = { "skip-hash-check", false, IMPORT | CHECK },
+	[O_LOWER_REVISION] = { "lower-revision", false, EXPORT },
 	[O_SET] = { "set", true, SET },
 	[O_SHOW] = { "show", false, SHOW },
 	[O_IMPORT] = { "import", true, IMPORT },
@@ -346,6 +348,7 @@ void options_parse(struct options *o, int argc, char **argv)
 		url_parse(&o->target.url, "--export", given[O_EXPORT]);
 		o->target.files = files_of(given, O_TO_CERT, o->target.url.tls);
 		parse_login(&o->target, given, O_TO_USER);
+		o->lowers_revision = given[O_LOWER_REVISION];
 	}
 	if (o->task == IMPORT) {
 		if (strstr(given[O_IMPORT], "://"))

@@ -23,6 +23,7 @@ struct options {
 	struct endpoint to;	/* its files are also those of a server */
 	struct endpoint from;
 	struct endpoint target;	/* the etcd of an export */
+	bool lowers_revision;	/* its revision may be below the store's */
 	struct source_file file;	/* to check, or to import in place of @from */
 	Kv__Settings settings;
 };

@@ -102,6 +102,26 @@ bool has_logins(struct client *c)
 	return false;
 }
 
+void require_accounts(struct client *from)
+{
+	const Kv__Empty nothing = KV__EMPTY__INIT;
+
+	if (!client_try(from, AUTH "RoleList", &nothing, &kv__roles_response__descriptor) &&
+	    client_got(from, ERR_DENIED))
+		client_fail(from, "only the role root can read the users and roles, without which the copy would be open to all: use \"--from-user root\"");
+}
+
+uint64_t accounts_revision(struct client *c)
+{
+	const Kv__Empty nothing = KV__EMPTY__INIT;
+	const Kv__AuthStatusResponse *status =
+		client_try(c, AUTH "AuthStatus", &nothing, &kv__auth_status_response__descriptor);
+
+	if (!status && client_code(c) != CODE_UNIMPLEMENTED)
+		client_fail(c, NULL);
+	return status ? status->authrevision : 0;
+}
+
 void copy_accounts(struct import *i)
 {
 	const Kv__Empty nothing = KV__EMPTY__INIT;
@@ -111,8 +131,6 @@ void copy_accounts(struct import *i)
 	size_t n;
 
 	roles = client_try(i->from, AUTH "RoleList", &nothing, &kv__roles_response__descriptor);
-	if (!roles && client_got(i->from, ERR_DENIED))
-		return say("warning: without the role root, no users are copied, and logins stay OFF");
 	if (!roles && client_code(i->from) == CODE_UNIMPLEMENTED)
 		return;
 	if (!roles)

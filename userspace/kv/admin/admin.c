@@ -270,14 +270,36 @@ static void copy_leases(struct import *i)
 	response_free(all);
 }
 
+static void check_keys_unchanged(const struct import *i)
+{
+	struct listing copied = listing_begin(i->from), present = copied;
+	const char *different;
+	int64_t equal;
+
+	if (present.revision == i->revision)
+		return;
+	copied.revision = i->revision;
+	copied.keeps_revision = true;
+	different = listings_compare(&copied, &present, &equal);
+	if (different)
+		client_fail(i->from, text_of("the key %s has changed during the import: stop the clients",
+					     different));
+}
+
+/* The source is checked before the last step, so the store serves no copy that lacks a write. */
 void admin_import(const struct endpoint *from, const struct endpoint *to)
 {
 	struct import i = { .from = client_open(from), .id = random_id() };
-	struct listing keys = listing_begin(i.from);
 	struct buffer encoded = { NULL };
 	const Kv__KeyValue *kv;
-	int64_t latest;
+	struct listing keys;
+	uint64_t accounts;
+	struct mark mark;
 
+	require_accounts(i.from);
+	accounts = accounts_revision(i.from);
+	mark = mark_take(i.from);
+	keys = listing_begin(i.from);
 	keys.keeps_revision = true;
 	i.revision = keys.revision;
 	i.keys = keys.count;
@@ -291,11 +313,10 @@ void admin_import(const struct endpoint *from, const struct endpoint *to)
 		import_add_key(&i, buffer_bytes(&encoded));
 	}
 	send_keys(&i);
-	latest = listing_begin(i.from).revision;
+	check_keys_unchanged(&i);
+	if (has_changed_since(i.from, mark) || accounts_revision(i.from) != accounts)
+		client_fail(i.from, "a client has written during the import: stop the clients");
 	import_end(&i);
-	if (latest != i.revision)
-		say("etcd has gone on to revision %" PRId64 ", and these changes are not imported",
-		    latest);
 	buffer_free(&encoded);
 	client_close(i.from);
 }

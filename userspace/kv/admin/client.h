@@ -73,6 +73,12 @@ struct listing {
 	size_t next;			/* in @page */
 };
 
+/* Where a server stood before a copy. */
+struct mark {
+	int64_t revision;
+	size_t leases;
+};
+
 /* Any failure ends the process, with the exit status that fits. */
 struct client *client_open(const struct endpoint *e);
 void client_close(struct client *c);
@@ -117,6 +123,10 @@ void admin_reset_root(const char *group, const char *password_file);
 /* Sends a step that has one account, and says what the operator must know of that. */
 void import_account(Kv__Import *step, void *import);
 void send_account(struct import *i, Kv__Account *a, bool is_user);
+/* Ends the process unless the client may read the users and roles. */
+void require_accounts(struct client *from);
+/* Changes with each change of the accounts, except in etcd 3.4, where it is 0. */
+uint64_t accounts_revision(struct client *c);
 void copy_accounts(struct import *i);
 bool has_logins(struct client *c);
 
@@ -129,6 +139,16 @@ Kv__LeasesResponse *list_leases(struct client *c);
 /* The granted TTL is 0 if the lease has ended. */
 const Kv__TimeToLiveResponse *ask_lease(struct client *c, int64_t id);
 
+/* changes.c */
+struct mark mark_take(struct client *c);
+/* Returns true if the end of leases cannot explain all that has happened since the mark. */
+bool has_changed_since(struct client *c, struct mark mark);
+/*
+ * Reads both listings, and counts their equal keys in @equal. Returns the quoted name of the first
+ * key that differs, or NULL. A key may be missing where its lease has ended.
+ */
+char *listings_compare(struct listing *a, struct listing *b, int64_t *equal);
+
 /* export_accounts.c */
 /* An etcd that requires a login may have its root, and no other account. */
 bool has_other_accounts(struct client *etcd);
@@ -137,7 +157,7 @@ void compare_accounts(struct client *store, struct client *etcd);
 
 /* export.c */
 __noreturn void export_differs(const struct client *etcd, const char *kind, struct bytes name);
-void admin_export(const struct endpoint *from, const struct endpoint *to);
+void admin_export(const struct endpoint *from, const struct endpoint *to, bool lowers_revision);
 
 /* file_kind.c */
 /* Ends the process with advice if the value of @option is of no such kind. */

@@ -24,6 +24,16 @@ static void check_empty(struct client *etcd, int64_t keys)
 	response_free(leases);
 }
 
+/* A watch that resumes above etcd's revision would wait in silence, and miss events. */
+static void check_revision(const struct client *etcd, int64_t theirs, int64_t ours)
+{
+	if (theirs >= ours)
+		return;
+	client_fail(etcd, text_of("its revision is below the store's, so watches would miss events: save it, and start it from \"etcdutl snapshot restore FILE --data-dir DIR --bump-revision %"
+				  PRId64 " --mark-compacted\"; or add --lower-revision, and restart all clients",
+				  ours + BUMP_MARGIN));
+}
+
 static size_t copy_leases(struct client *store, struct client *etcd)
 {
 	Kv__LeasesResponse *all = list_leases(store);
@@ -98,40 +108,26 @@ static void copy_keys(struct listing *keys, struct client *etcd)
 		send_batch(etcd, &b);
 }
 
-void export_differs(const struct client *etcd, const char *kind, struct bytes name)
+static __noreturn void fail_different(const struct client *etcd, const char *kind, const char *name)
 {
 	client_fail(etcd, text_of("the %s %s differs from the store's: stop the clients of both",
-				  kind, quoted(name)));
+				  kind, name));
 }
 
-/* The server @lacking may lack a key only because its lease has ended there. */
-static void check_missing(struct client *lacking, const Kv__KeyValue *kv, const struct client *etcd)
+void export_differs(const struct client *etcd, const char *kind, struct bytes name)
 {
-	if (!kv->lease || ask_lease(lacking, kv->lease)->ttl > 0)
-		export_differs(etcd, "key", bytes_of(kv->key));
+	fail_different(etcd, kind, quoted(name));
 }
 
 /* Reads the present revisions, to find a write that the copy has missed. Counts the equal keys. */
 static int64_t compare_keys(struct client *store, struct client *etcd)
 {
 	struct listing ours = listing_begin(store), theirs = listing_begin(etcd);
-	const Kv__KeyValue *a = listing_next(&ours), *b = listing_next(&theirs);
-	int64_t equal = 0;
-	int order;
+	int64_t equal;
+	const char *different = listings_compare(&ours, &theirs, &equal);
 
-	while (a || b) {
-		order = !a ? 1 : !b ? -1 : bytes_compare(bytes_of(a->key), bytes_of(b->key));
-		if (order)
-			check_missing(order < 0 ? etcd : store, order < 0 ? a : b, etcd);
-		else if (a->lease != b->lease ||
-			 bytes_compare(bytes_of(a->value), bytes_of(b->value)))
-			export_differs(etcd, "key", bytes_of(a->key));
-		equal += !order;
-		if (order <= 0)
-			a = listing_next(&ours);
-		if (order >= 0)
-			b = listing_next(&theirs);
-	}
+	if (different)
+		fail_different(etcd, "key", different);
 	return equal;
 }
 
@@ -152,33 +148,30 @@ static void compare_leases(struct client *store, struct client *etcd)
 	response_free(all);
 }
 
-void admin_export(const struct endpoint *from, const struct endpoint *to)
+void admin_export(const struct endpoint *from, const struct endpoint *to, bool lowers_revision)
 {
 	struct client *store = client_open(from), *etcd = client_open(to);
 	const struct listing before = listing_begin(etcd);
 	struct listing keys = listing_begin(store);
-	int64_t equal, revision;
+	const struct mark mark = mark_take(store);
+	int64_t equal;
 	size_t leases;
 
 	check_empty(etcd, before.count);
+	if (!lowers_revision)
+		check_revision(etcd, before.revision, mark.revision);
 	export_accounts(store, etcd);
 	leases = copy_leases(store, etcd);
 	copy_keys(&keys, etcd);
 	equal = compare_keys(store, etcd);
 	compare_leases(store, etcd);
 	compare_accounts(store, etcd);
-	revision = listing_begin(store).revision;
+	if (has_changed_since(store, mark))
+		client_fail(store, "a client has written during the export: stop the clients");
 	printf("exported %" PRId64 " keys and %zu leases, and both sides are equal\n", equal,
 	       leases);
 	if (equal < keys.count)
 		say("%" PRId64 " more keys have ended with their leases", keys.count - equal);
-	if (revision != keys.revision)
-		say("warning: the store has gone on from revision %" PRId64 " to %" PRId64
-		    ": unless only leases have ended, a client still writes", keys.revision,
-		    revision);
-	if (before.revision < revision)
-		say("warning: the revision falls, so watches would miss events: before clients start, save etcd, and run \"etcdutl snapshot restore FILE --data-dir DIR --bump-revision %"
-		    PRId64 " --mark-compacted\"", revision + BUMP_MARGIN);
 	client_close(store);
 	client_close(etcd);
 }
