@@ -2,6 +2,7 @@
 """Damage is found and repaired, and is never copied. Replicas that differ are reported."""
 
 import contextlib
+import json
 import os
 import pathlib
 import shutil
@@ -193,7 +194,7 @@ def export_has_no_gap():
 
     def export(server, wanted, _):
         with Etcd() as etcd:
-            made = succeeds(server.tool_line("--export", etcd.url))
+            made = succeeds(server.tool_line("--export", etcd.url, "--lower-revision"))
             assert not made or plain(contents(Rpc(etcd.url))) == plain(wanted)
         return made
 
@@ -344,6 +345,31 @@ def flip_that_looks_like_a_full_disk_is_repaired():
         return at + 8 * store.number("Q", at) + 5
 
     flip_is_repaired(lambda store, _: store.meta + 119, next_free)
+
+
+def scrub_without_a_comparison_is_not_known():
+    def is_not_known(server, nodes):
+        why = f"could not compare its store with that of {nodes}"
+        done = server.ctl("group", "scrub", "demo")
+        assert done.returncode == 3 and b"application: not known: " in done.stdout, done
+        done = server.ctl("-j", "group", "scrub", "demo")
+        part = json.loads(done.stdout)[-1]
+        assert (done.returncode, part["result"]) == (3, "not-checked") and why in part["why"], part
+        assert why in str(server.health())
+
+    with Hosts(interval=HOURLY) as group:
+        assert all(server.scrub() for server in group.servers)
+        group[3].stop()
+        is_not_known(group[1], "node 3")
+        assert not group[1].health()["faults"]
+        group[3].start()
+        wait_for(lambda: "could not compare" not in str(group[1].health()))
+        assert group[1].scrub()
+        group.depose(3)
+        group.cut(3)
+        is_not_known(group[3], "nodes 1, 2")
+        group.heal(3)
+        wait_for(group[3].scrub)
 
 
 def command_scrubs_now_and_fails_on_damage():
@@ -703,7 +729,7 @@ ktap.run_together([
     restart_of_the_node_builds_no_index_with_a_gap, rebuild_copies_no_gap,
     snapshot_with_damaged_content_is_replaced,
     scrub_repairs_one_host_and_a_warning_stays, command_scrubs_now_and_fails_on_damage,
-    flip_in_the_number_or_the_bounds_of_a_page_is_repaired,
+    scrub_without_a_comparison_is_not_known, flip_in_the_number_or_the_bounds_of_a_page_is_repaired,
     flip_in_the_magic_of_a_meta_page_is_repaired, flip_that_looks_like_a_full_disk_is_repaired,
     read_of_a_damaged_record_fails_and_starts_the_repair, two_hosts_rebuild_one_after_the_other,
     without_a_good_copy_all_keep_their_files_and_answer_what_they_can,

@@ -236,6 +236,18 @@ def test_other_error_is_no_damage_and_no_success():
         assert 'scrub' not in health()[1]
 
 
+def test_file_of_another_log_is_no_damage_and_no_success():
+    with Sandbox(1) as group:
+        trimmed_logs(group, [1])[0].close()
+        foreign = file('snapshot').read_bytes()
+    with Sandbox(1) as group:
+        trimmed_logs(group, [1])[0].close()
+        file('snapshot').write_bytes(foreign)
+        status, said = ctl('group', 'scrub', 'demo')
+        assert status == 3 and 'snapshots: not known' in said and 'another log' in said, said
+        assert file('snapshot').read_bytes() == foreign
+
+
 def test_helper_that_hangs_or_exits_is_no_success():
     with Sandbox(1):
         results(begin_scrub())

@@ -12,7 +12,7 @@ enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, STALL, CORRUPT, FULL, SHORT_OF_ROOM,
 	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, OUT_OF_DATE, NEAR_EXPIRY,
 	DAMAGED, REBUILDING, VERIFYING, OUTVOTED, DIFFERENT, ORPHAN, REPAIRED, UNCOMPARED,
-	CROWDED,
+	OVERDUE, CROWDED,
 };
 
 static const struct {
@@ -68,9 +68,12 @@ static const struct {
 	[REPAIRED] = { PAXOSNL_HEALTH_WARNING, "has repaired its store, and keeps the damaged file ",
 		"check that disk, which is probably failing; then delete that file"
 	},
-	[UNCOMPARED] = { PAXOSNL_HEALTH_WARNING,
+	[UNCOMPARED] = { PAXOSNL_HEALTH_WARNING, "could not compare its store with that of ",
+		"start paxos-kv there, or mend its faults; then run \"paxosctl group scrub\" again"
+	},
+	[OVERDUE] = { PAXOSNL_HEALTH_WARNING,
 		"has had no agreement with the other servers for three scrub intervals",
-		"start them, and upgrade those before 0.8; then run \"paxosctl group scrub\""
+		"start them; then run \"paxosctl group scrub\""
 	},
 	[CROWDED] = { PAXOSNL_HEALTH_WARNING, "refuses clients at its limit of ",
 		"restart the server with a higher --max-connections, and with a LimitNOFILE= or \"ulimit -n\" that is 100 higher still; its log names the clients, which may leak connections"
@@ -111,9 +114,11 @@ static enum state state_of_certificate(void)
 
 static enum state state_of_scrub(void)
 {
+	if (scrub_name_uncompared())
+		return UNCOMPARED;
 	if (scrub_name_repaired())
 		return REPAIRED;
-	return scrub_is_overdue() ? UNCOMPARED : WORKS;
+	return scrub_is_overdue() ? OVERDUE : WORKS;
 }
 
 static enum state state_of_seats(void)
@@ -187,6 +192,8 @@ static const char *detail_of(enum state state, const char *trouble)
 		return files_directory_path();
 	case DIFFERENT:
 		return scrub_name_differing();
+	case UNCOMPARED:
+		return scrub_name_uncompared();
 	case REPAIRED:
 		return path_of_repaired();
 	case CROWDED:
@@ -229,6 +236,8 @@ void report_health(const char *trouble, bool only_news)
 	if (also == WORKS && state != REPAIRED && scrub_name_repaired())
 		also = REPAIRED;
 	mention(text, also, trouble);
+	if (state != UNCOMPARED && scrub_name_uncompared())
+		mention(text, UNCOMPARED, trouble);
 	if (state != CROWDED)
 		mention(text, state_of_seats(), trouble);
 	if (paxosnl_log_report(server.log, reports[state].level, text, reports[state].remedy))

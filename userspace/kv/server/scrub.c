@@ -19,6 +19,8 @@ static bool is_overdue;
 static bool is_unverified;	/* the store has replaced a damaged one, and has had no scrub */
 static uint64_t failures;	/* &damage.count at the start of the scrub */
 static uint64_t requested;	/* the last request that the audit knows of */
+static bool is_awaited;		/* that request has no result yet */
+static uint64_t uncompared;	/* the servers that its result has lacked, and still lacks */
 static const char *kept;	/* see marks_find_damaged() */
 
 /* The scrub that runs, or has ended last. */
@@ -79,6 +81,14 @@ const char *scrub_name_differing(void)
 
 	print_nodes(text, sizeof(text), told.differing);
 	return told.differing ? text : NULL;
+}
+
+const char *scrub_name_uncompared(void)
+{
+	static char text[80];
+
+	print_nodes(text, sizeof(text), uncompared);
+	return uncompared ? text : NULL;
 }
 
 /* If no copy is intact, the operator may still be able to write that key anew. */
@@ -178,20 +188,28 @@ static void end_scrub(struct scrub_result result)
 	follow_verdict(&v);
 }
 
-static enum paxosnl_scrub_result result_of_last(void)
+/* E21: silence is no agreement. */
+static enum paxosnl_scrub_result result_of_last(uint64_t silent)
 {
 	if (scrub_finds_damage())
 		return PAXOSNL_SCRUB_DAMAGED;
 	if (server.is_outvoted || told.differing)
 		return PAXOSNL_SCRUB_DIFFERS;
-	return last.has_passed ? PAXOSNL_SCRUB_INTACT : PAXOSNL_SCRUB_SKIPPED;
+	return last.has_passed && !silent ? PAXOSNL_SCRUB_INTACT : PAXOSNL_SCRUB_SKIPPED;
 }
 
 static void report_last(void)
 {
+	const struct audit_view v = look();
+	const uint64_t silent = audit_uncompared(&audit, &v);
+
 	last.is_unreported = false;
 	plan.served = last.request;
-	plan.result = result_of_last();
+	plan.result = result_of_last(silent);
+	if (is_awaited && last.request == requested) {
+		is_awaited = false;
+		uncompared = last.has_passed ? silent : 0;
+	}
 	is_unverified &= !last.has_store;
 }
 
@@ -277,15 +295,18 @@ static void pace_scrubber(void)
 /* No command waits for a request that is older than the server. */
 static void exchange_plan(const struct audit_view *v)
 {
-	if (last.is_unreported && (is_damaged() || audit_is_settled(&audit, v)))
-		report_last();
 	plan.size = sizeof(plan);
 	plan.total = audit.is_scrubbing || last.is_unreported ? last.total : 0;
 	plan.done = audit.is_scrubbing ? MIN(scrubber_progress(), plan.total - 1) : plan.total;
 	if (paxosnl_log_scrub(server.log, &plan))
 		return group_complain(paxosnl_log_error(server.log));
-	if (has_plan && plan.request != requested)
+	/* The next tick tells the result, so that the report of health explains it by then. */
+	if (last.is_unreported && (is_damaged() || audit_is_settled(&audit, v)))
+		report_last();
+	if (has_plan && plan.request != requested) {
 		audit_request(&audit, v);
+		is_awaited = true;
+	}
 	has_plan = true;
 	requested = plan.request;
 }
@@ -306,6 +327,7 @@ void scrub_tick(void)
 	step_audit(&v);
 	kept = marks_find_damaged();
 	is_overdue = audit_is_overdue(&audit, &v);
+	uncompared &= audit_uncompared(&audit, &v);
 }
 
 void scrub_stop(void)

@@ -133,6 +133,8 @@ static void judge(struct audit *a, const struct audit_view *v, const struct roun
 
 	if (!r->has_own)
 		return;
+	if (r->instance >= a->compared_from)
+		a->compared |= others;
 	a->differing = (a->differing & ~(news & same)) | (news & others & ~same);
 	if (r->instance < a->judged)
 		return;
@@ -188,14 +190,19 @@ static enum audit_action begin_scrub(struct audit *a, const struct audit_view *v
 			    v->now >= a->waits_since + time_for_results(a);
 	if (a->has_ended_wait)
 		a->waits_since = v->now;
+	if (a->is_requested) {
+		a->compared = 0;
+		a->compared_from = a->latest ? a->latest->instance + (r != a->latest) : 0;
+	}
 	a->joined = r;
 	a->is_scrubbing = true;
 	a->scrub_began_at = v->now;
 	a->is_requested = false;
 	a->wanted_at = 0;
+	/* An ASK that the log has not taken by now must not keep the next one back. */
+	a->asked_at = 0;
 	if (r) {
 		a->is_new = false;
-		a->asked_at = 0;
 		a->owed = 0;
 	}
 	return AUDIT_SCRUB;
@@ -424,6 +431,11 @@ uint64_t audit_differing(const struct audit *a, const struct audit_view *v)
 	return a->differing & v->members;
 }
 
+uint64_t audit_uncompared(const struct audit *a, const struct audit_view *v)
+{
+	return v->servers & ~a->compared & ~bit_of(v->node);
+}
+
 bool audit_is_overdue(const struct audit *a, const struct audit_view *v)
 {
 	const uint64_t stale = MAX(STALE_ROUNDS * v->interval, STALE_MIN);
@@ -435,5 +447,12 @@ bool audit_is_overdue(const struct audit *a, const struct audit_view *v)
 
 bool audit_is_settled(const struct audit *a, const struct audit_view *v)
 {
-	return !a->is_scrubbing && (!a->joined || is_complete(a, v, a->joined));
+	const struct round *r = a->joined;
+
+	if (a->is_scrubbing || !r)
+		return !a->is_scrubbing;
+	/* A server that was busy asks for another round. */
+	if (r->has_own && r->busy & audit_uncompared(a, v))
+		return v->now >= r->began_at + time_for_results(a);
+	return is_complete(a, v, r);
 }

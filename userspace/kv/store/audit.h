@@ -69,6 +69,8 @@ struct audit {
 	uint64_t rebuilds_until[NODES_MAX];
 	uint64_t judged;	/* the round of the last verdict */
 	uint64_t differing;
+	uint64_t compared;	/* the nodes whose digests were compared since the last request */
+	uint64_t compared_from;	/* earlier rounds have begun before that request */
 	bool is_outvoted;
 	uint64_t agreed_at;
 };
@@ -105,6 +107,8 @@ enum audit_action audit_step(struct audit *a, const struct audit_view *v,
 			     uint8_t value[AUDIT_SIZE]);
 /* The other members whose stores differed from this one when both were last compared. */
 uint64_t audit_differing(const struct audit *a, const struct audit_view *v);
+/* The other servers whose stores were not compared with this one since the last request. */
+uint64_t audit_uncompared(const struct audit *a, const struct audit_view *v);
 /* E21: silence is no agreement, so health warns if the last one is old. */
 bool audit_is_overdue(const struct audit *a, const struct audit_view *v);
 /* Has the comparison of the last scrub ended, or been given up? */

@@ -32,7 +32,7 @@ static const struct {
 	[INTACT] = { "intact", "intact", EXIT_DONE },
 	[ABSENT] = { "absent", "nothing to check", EXIT_DONE },
 	[NOT_SCRUBBED] = { "not-scrubbed", "not checked", EXIT_DONE },
-	[NOT_CHECKED] = { "not-checked", "COULD NOT BE CHECKED", EXIT_UNKNOWN },
+	[NOT_CHECKED] = { "not-checked", "not known", EXIT_UNKNOWN },
 	[DAMAGED] = { "damaged", "DAMAGED", EXIT_REFUSED },
 	[DIFFERS] = { "differs", "THE REPLICAS DIFFER", EXIT_REFUSED },
 };

@@ -202,7 +202,9 @@ static int scrub_file(struct store *st, enum scrub_file file, struct scrub_job *
 		return errno == ENOENT ? 0 : store_error(st, -errno, "open", files[file].name);
 	rc = open_patiently(&s, fd);
 	/* The file of another log is not this node's to judge, and no remedy may delete it. */
-	if (!rc && base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, &s) != -ESTALE)
+	if (!rc && base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, &s) == -ESTALE)
+		rc = -EMEDIUMTYPE;
+	if (!rc)
 		rc = file == SCRUB_SNAPSHOT ? verify_resuming(&s, job) :
 					      verify_blocks(&s, job, &(uint64_t){ 0 });
 	if (is_damage(rc)) {
@@ -210,6 +212,8 @@ static int scrub_file(struct store *st, enum scrub_file file, struct scrub_job *
 		rc = set_aside(st, file, &s);
 	} else if (rc == -ESTALE) {
 		nl_error(st->nl, rc, "saves replace the snapshot faster than it can be read");
+	} else if (rc == -EMEDIUMTYPE) {
+		nl_errorf(st->nl, rc, "%s belongs to another log, so it was not verified", path);
 	} else if (rc) {
 		store_error(st, rc, "read", files[file].name);
 	}
@@ -229,7 +233,10 @@ static uint64_t bytes_from(const struct store *st, enum scrub_file file)
 	return bytes;
 }
 
-/* A file that a save has just written can wait for the next scrub, unless an operator asks. */
+/*
+ * A file that a save has just written can wait for the next scrub, and one of another log is left
+ * alone. But an operator who asks must learn that a file was not verified.
+ */
 static int scrub_latest(struct store *st, enum scrub_file file, struct scrub_job *job)
 {
 	const uint64_t before = job->pass.done;
@@ -240,7 +247,7 @@ static int scrub_latest(struct store *st, enum scrub_file file, struct scrub_job
 		job->pass.total = before + bytes_from(st, file);
 		rc = scrub_file(st, file, job);
 	} while (rc == -ESTALE && --attempts);
-	return rc == -ESTALE && !job->requested ? 0 : rc;
+	return (rc == -ESTALE || rc == -EMEDIUMTYPE) && !job->requested ? 0 : rc;
 }
 
 /* Go on with @job->pass, which is zero for a new scrub. Returns false if the helper has aborted. */

@@ -179,6 +179,20 @@ static bool is_overdue(const struct host *h)
 	return audit_is_overdue(&h->audit, &v);
 }
 
+static uint64_t uncompared(const struct host *h)
+{
+	const struct audit_view v = view_of(h);
+
+	return audit_uncompared(&h->audit, &v);
+}
+
+static bool is_settled(const struct host *h)
+{
+	const struct audit_view v = view_of(h);
+
+	return audit_is_settled(&h->audit, &v);
+}
+
 static void request(struct host *h)
 {
 	const struct audit_view v = view_of(h);
@@ -258,6 +272,61 @@ static void e20_a_server_without_a_quorum_scrubs_and_compares_later(void)
 	world.lacks_quorum = false;
 	pass(10 * SECOND);
 	check(h[1].audit.is_outvoted);
+}
+
+static void e21_no_earlier_comparison_answers_a_request(void)
+{
+	struct host *h = begin(3, HOUR);
+
+	pass(MINUTE);
+	check(!uncompared(&h[1]));
+	h[3].is_up = false;
+	request(&h[1]);
+	pass(MINUTE);
+	check(is_settled(&h[1]) && uncompared(&h[1]) == 4);
+	start(&h[3], false);
+	pass(MINUTE);
+	check(!uncompared(&h[1]));
+	world.lacks_quorum = true;
+	request(&h[1]);
+	pass(MINUTE);
+	check(is_settled(&h[1]) && uncompared(&h[1]) == 6);
+}
+
+static void e21_a_lost_ask_does_not_end_the_comparisons(void)
+{
+	struct host *h = begin(3, HOUR);
+
+	pass(MINUTE);
+	world.loss = 100;
+	request(&h[1]);
+	pass(MINUTE);
+	check(uncompared(&h[1]) == 6);
+	world.loss = 0;
+	request(&h[1]);
+	pass(MINUTE);
+	check(!uncompared(&h[1]));
+}
+
+/* The result that host 3 tells first is of a round before the request. */
+static void e21_a_request_waits_for_a_busy_server(void)
+{
+	struct host *h = begin(3, HOUR);
+
+	pass(MINUTE);
+	for_each_host(h)
+		h->scrubs = 0;
+	h = world.hosts;
+	h[3].scrub_time = 13 * SECOND;
+	request(&h[2]);
+	pass(11 * SECOND);
+	request(&h[1]);
+	pass(SECOND / 2);
+	h[3].scrub_time = SECOND;
+	check(h[1].scrubs == 2 && h[3].scrubs == 1);
+	while (!is_settled(&h[1]))
+		pass(TICK);
+	check(h[3].scrubs == 2 && !uncompared(&h[1]));
 }
 
 static void e20_damaged_servers_rebuild_one_at_a_time(void)
@@ -561,6 +630,9 @@ int main(void)
 	run(e20_the_next_round_ends_the_wait_for_a_silent_server);
 	run(e20_an_early_round_does_not_settle_a_comparison);
 	run(e20_a_server_without_a_quorum_scrubs_and_compares_later);
+	run(e21_no_earlier_comparison_answers_a_request);
+	run(e21_a_lost_ask_does_not_end_the_comparisons);
+	run(e21_a_request_waits_for_a_busy_server);
 	run(e20_damaged_servers_rebuild_one_at_a_time);
 	run(e20_the_claim_of_a_dead_server_ends);
 	run(e20_no_store_is_given_up_without_a_copy_that_has_just_passed);
