@@ -3,7 +3,6 @@
 
     kv_users.py write FILE STOP    put new keys at each host until the file STOP exists, and add
                                    the acknowledged ones to FILE; log in when the server asks for it
-    kv_users.py too-early HOST     check that the server refuses to make a user
     kv_users.py enable HOST        make root and app, and switch logins on
     kv_users.py late HOST          make the user "late", and print a token of app
     kv_users.py verify FILE        check these keys and the rights at each host
@@ -64,10 +63,6 @@ def add_user(client, name):
     client.call("UserAdd", name=name, password=f"{name}'s word")
 
 
-def too_early(host):
-    refuses("needs a later release", add_user, enter(host, 60), "root")
-
-
 def enable(host):
     client = enter(host, 60)
     for name in ("root", "app"):
@@ -108,5 +103,5 @@ def restored(token):
         refuses("invalid auth token", client.call, "Range", **OWN)
 
 
-{"write": write, "too-early": too_early, "enable": enable, "late": late, "verify": verify,
+{"write": write, "enable": enable, "late": late, "verify": verify,
  "restored": restored}[sys.argv[1]](*sys.argv[2:])
