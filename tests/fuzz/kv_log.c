@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* See kv_log.h. Each value is decided the next time that the handle runs. */
+#include <errno.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -307,4 +308,26 @@ const char *paxosnl_log_error(const struct paxosnl_log *log)
 
 void paxosnl_log_set_timeout(struct paxosnl_log *log, unsigned int timeout)
 {
+}
+
+/* No member tells its release, so a Compact raises no format. */
+int paxosnl_open(struct paxosnl **nlp)
+{
+	*nlp = NULL;
+	return -ENOENT;
+}
+
+void paxosnl_close(struct paxosnl *nl)
+{
+}
+
+int paxosnl_member_get(struct paxosnl *nl, const char *group, uint32_t node,
+		       struct paxosnl_member *member)
+{
+	return -ENOENT;
+}
+
+const char *paxosnl_member_version(const struct paxosnl *nl)
+{
+	return NULL;
 }

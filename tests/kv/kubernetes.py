@@ -223,7 +223,7 @@ def own_compaction_is_logged_and_counted():
     with Group(1) as group:
         server = group[1]
         server.tool("--set", "quota=4M")
-        server.call("Compact", revision=update(server, 2, 100_000))
+        update(server, 2, 100_000)
         assert own_compactions(server) == [0, 0] and "compacted" not in server.said()
         token = update(server, 30, 100_000)
         refuses(11, None, server.call, "Range", key=b"a", revision=token)
@@ -232,26 +232,32 @@ def own_compaction_is_logged_and_counted():
         lines = re.findall(r"compacted up to revision \d+, and keeps (\d+) revisions(.*)",
                            server.said())
         assert len(lines) == 1 and 15 <= int(lines[0][0]) <= 25, lines
-        assert "quota" in lines[0][1] and "history=0" in lines[0][1]
+        assert "raise the quota" in lines[0][1]
 
         server.tool("--set", "history=8")
         assert own_compactions(server) == [1, quota]
         assert "keeps 8 revisions, because of the setting history" in server.said()
 
 
-def settings_of_the_manual_leave_compaction_to_the_client():
-    page = (pathlib.Path(__file__).parents[2] / "Documentation/admin/etcd.rst").read_text()
-    section = page.partition("\nKubernetes\n===")[2].partition("\n===")[0]
-    with Group(1) as group:
-        server = group[1]
-        for setting in re.findall(r"# paxos-kv --set (\S+)", section):
-            server.tool("--set", setting)
-        # A small quota stands for a large store.
+def history_is_left_to_a_client_that_compacts():
+    """The third node has no server, like a witness. A small quota stands for a large store."""
+    with Group(start=False) as group:
+        server, other = group[1], group[2]
+        server.start()
+        other.start()
         server.tool("--set", "quota=4M")
-        token = update(server, 30, 100_000)
-        assert server.call("Range", key=b"a", revision=token)["count"] == 1
-        assert len(events(server.rpc.watch(key=b"a", start_revision=token), 30)) == 30
-        assert own_compactions(server) == [0, 0]
+        for _ in range(3):
+            other.call("Compact", revision=update(server, 1, 100_000))
+            token = update(server, 38, 100_000)
+            assert other.call("Range", key=b"a", revision=token)["count"] == 1
+            assert len(events(other.rpc.watch(key=b"a", start_revision=token), 38)) == 38
+        assert own_compactions(server) == own_compactions(other) == [0, 0]
+
+        # The client falls behind, and no write fails.
+        update(server, 50, 100_000)
+        refuses(11, None, other.call, "Range", key=b"a", revision=token)
+        assert own_compactions(server)[1] and "alarms" not in server.call("Alarm")
+        assert server.call("Hash")["hash"] == other.call("Hash")["hash"]
 
 
 def status_shows_what_a_defragment_frees():
@@ -284,5 +290,5 @@ ktap.run([default_limit_carries_8000_connections, clients_that_do_not_read_share
           partitioned_server_keeps_watches_and_the_clients_of_its_other_address,
           partitioned_server_greets_a_loopback_client_after_its_other_endpoints,
           own_compaction_is_logged_and_counted,
-          settings_of_the_manual_leave_compaction_to_the_client,
+          history_is_left_to_a_client_that_compacts,
           status_shows_what_a_defragment_frees])

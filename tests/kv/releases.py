@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""releases.py COMMIT=DIRECTORY...: today's paxos-kv in the place of an earlier one, and beside it.
+"""releases.py COMMIT=DIRECTORY: today's paxos-kv in the place of the last release's, and beside it.
 
 DIRECTORY has the programs of the release. It is empty if this tree lacks the commit.
 """
@@ -72,7 +72,7 @@ def api_facts(server, prefix):
     stream.close()
 
 
-def facts_since_0_4(server):
+def further_facts(server):
     """The routes of locks, elections, hashes and users."""
     claim, root = {"name": b"door", "lease": 8}, {"name": "root"}
     server.call("LeaseGrant", ID=8, TTL=TTL)
@@ -119,12 +119,12 @@ def routes_metrics_and_statuses_stay(old):
     assert before <= now, sorted(before - now)
 
 
-def later_routes_stay(old):
+def routes_of_locks_and_users_stay(old):
     before, now = set(), set()
     for program, facts in (old, before), (TODAY, now):
         with Group(1, start=False) as group:
             start(group[1], program)
-            facts.update(facts_since_0_4(group[1]))
+            facts.update(further_facts(group[1]))
     assert {fact for fact in before if re.search(": status [^2]", fact)} == {
         "/v3/kv/range: status 400"}, sorted(before)
     assert before <= now, sorted(before - now)
@@ -161,8 +161,10 @@ def options_work_with_commands_of_the_other_release(old):
 
 def write(draw, *servers):
     """Send random changes. Many of them are invalid, which each server must see alike."""
+    # Once all servers are upgraded, a Compact would close the way back.
+    compacts = any(each.program != TODAY for each in servers[0].group.servers)
     for method in draw.random.choices(["Put", "Txn", "DeleteRange", "LeaseGrant", "LeaseRevoke",
-                                       "Compact"], [50, 30, 6, 8, 3, 1], k=150):
+                                       "Compact"], [50, 30, 6, 8, 3, compacts], k=150):
         try:
             answer = draw.pick(*servers).call(method, **getattr(draw, method)())
             draw.revision = answer["header"]["revision"]
@@ -220,8 +222,7 @@ def unfinished_compaction_stays_on_its_host(old):
     def compare():
         ask(one, "Put", key=b"last")
         check_equal(contents(one), contents(two))
-        # Release 0.3 has no hashes.
-        for method in ("Hash", "HashKV") if " 0.3" not in output([old, "--version"]) else ():
+        for method in "Hash", "HashKV":
             assert ask(one, method)["hash"] == ask(two, method)["hash"]
 
     with Group(2, start=False) as group:
@@ -242,16 +243,10 @@ def unfinished_compaction_stays_on_its_host(old):
         assert one.metric("paxos_kv_compacting")
         one.stop(signal.SIGKILL)
         stream.close()
-        if re.search(r" 0\.[34]\b", output([old, "--version"])):
-            before, one.program = one.file.read_bytes(), old
-            one.launch()
-            assert one.process.wait(PATIENCE) == 1 and "of a later release" in one.said()
-            assert one.file.read_bytes() == before
-        else:
-            start(one, old)
-            assert not re.search("rebuilding|loaded", one.said())
-            compare()
-            one.stop()
+        start(one, old)
+        assert not re.search("rebuilding|loaded", one.said())
+        compare()
+        one.stop()
         start(one, TODAY)
         compare()
         room.scatter(one, 8000)
@@ -322,54 +317,75 @@ def ends(server, program):
     server.process = None
 
 
-def large_quota_waits_for_all_servers(old):
-    draw = Draw(random.Random(3))
+def keeps_history_for_a_client(server):
+    """Compact, and fill three quarters of a quota of 4 MiB with old values."""
+    ask(server, "Compact", revision=ask(server, "Put", key=b"a")["header"]["revision"])
+    first = [ask(server, "Put", key=b"a", value=bytes(100_000))["header"]["revision"]
+             for _ in range(30)][0]
+    return contents(server)["compacted"] < first
+
+
+def change_release(server, program):
+    server.stop()
+    start(server, program)
+    assert not re.search("rebuilding|loaded", server.said())
+
+
+def compaction_of_a_client_waits_for_all_servers(old):
     with Group(start=False) as group:
-        for server, program in zip(group.servers, (TODAY, old, old)):
-            start(server, program, "--name", f"host{server.node}")
-        write(draw, *group.servers)
-        said = group[1].tool("--set", "quota=481M", status=2)
-        assert "on node 2 (host2), node 3 (host3):" in said, said
+        for server, program in zip(group.servers, (TODAY, TODAY, old)):
+            start(server, program)
+        group[1].tool("--set", "quota=4M")
+        assert not any(map(keeps_history_for_a_client, group.servers))
         check_equal(*map(contents, group.servers))
-        group[2].stop()
-        start(group[2], TODAY)
+        # A server that is silent has not reported an upgrade.
         group[3].stop()
-        assert "on node 3 (host3):" in group[2].tool("--set", "quota=8G", status=2)
+        assert not keeps_history_for_a_client(group[1])
+        change_release(group[1], old)
         start(group[3], TODAY)
-        group[2].tool("--set", "quota=8G")
-        write(draw, *group.servers)
-        assert contents(group[3])["quota"] == 8 << 30
+        assert not keeps_history_for_a_client(group[3])
+        check_equal(*map(contents, group.servers))
+
+        change_release(group[1], TODAY)
+        assert keeps_history_for_a_client(group[2])
         check_equal(*map(contents, group.servers))
         group[3].stop()
         ends(group[3], old)
+        start(group[3], TODAY)
+        assert keeps_history_for_a_client(group[3])
 
 
-def short_revisions_wait_for_all_servers(old):
-    with Group(1) as source, Group(2, start=False) as group:
-        one, two = group.servers
-        saved, setting = source[1].data.with_suffix(".db"), ("--set", "revisions=short")
-        source[1].tool(*setting)
-        source[1].call("Put", key=b"a")
-        source[1].etcdctl("snapshot", "save", saved)
-        assert "keys 1" in output([old, "--check", saved])
-        start(one, TODAY)
-        start(two, old)
-        assert "later release on node 2" in one.tool(*setting, status=2)
-        assert "upgrade it" in one.tool(*setting, "--endpoint", two.url, status=2)
-        one.tool("--set", "revisions=long")
-        done = subprocess.run(one.tool_line("--import", saved), capture_output=True, check=True)
-        assert b"later release on node 2" in done.stderr
-        one.call("RoleAdd", name="format 2")
-        # The history 9, and then the field for short revisions.
-        group.ctl(1, "log", "append", "demo", "topic", "kv", "-",
-                  input=b"\2\0\1\x5a\4\x10\x09\x20\1")
-        assert 10**12 < ask(two, "Put", key=b"b")["header"]["revision"] < 10**14
-        assert one.call("Hash")["hash"] == two.call("Hash")["hash"]
-        two.stop()
-        start(two, TODAY)
-        two.tool(*setting)
-        two.stop()
-        ends(two, old)
+def compaction_of_a_client_waits_for_all_modules(old):
+    """The third host has not been upgraded, and has never had a server."""
+    with Group(start=False, tool=old.with_name("paxosctl")) as group:
+        for server in group[1], group[2]:
+            start(server, TODAY)
+        group[1].tool("--set", "quota=4M")
+        assert not keeps_history_for_a_client(group[1])
+        start(group[3], old)
+        change_release(group[1], old)
+        check_equal(*map(contents, group.servers))
+
+
+def requests_that_it_allows_are_applied_alike(old):
+    """Today's server refuses these requests, but must apply those that the other one submits."""
+    with Group(2, start=False) as group:
+        new, earlier = group.servers
+        start(new, TODAY)
+        start(earlier, old)
+        enable_logins(new)
+        bob, root = log_in(new, "bob", "word"), log_in(new, "root", "secret")
+        for token, method, fields in (
+                (bob, "Compact", {"revision": 2}), (None, "LeaseGrant", {"ID": 7, "TTL": TTL}),
+                (None, "LeaseGrant", {"ID": 8, "TTL": TTL}), (None, "LeaseKeepAlive", {"ID": 7}),
+                (None, "LeaseRevoke", {"ID": 8})):
+            refuses((3, 7), None, Gateway(new.url, token=token).call, method, **fields)
+            Gateway(earlier.url, token=token).call(method, **fields)
+        ask(Rpc(new.url, token=root), "AuthDisable")
+        ask(new, "Put", key=b"last")
+        assert contents(new)["compacted"] == 2 and contents(new).keys() & {7, 8} == {7}
+        check_equal(contents(new), contents(earlier))
+        assert ask(new, "Hash")["hash"] == ask(earlier, "Hash")["hash"]
 
 
 def short_revisions_hold_in_both_releases(old):
@@ -382,40 +398,6 @@ def short_revisions_hold_in_both_releases(old):
             write(Draw(random.Random(5)), one, two)
             check_equal(contents(one), contents(two))
             assert re.search("^revisions +short", two.tool("--show"), re.M)
-
-
-def server_that_starts_after_the_rise_ends(old):
-    """It meets the rise in the log, and then in a snapshot."""
-    with Group(start=False) as group:
-        for server in group[1], group[2]:
-            start(server, TODAY)
-        group[1].tool("--set", "quota=2G")
-        ends(group[3], old)
-        shutil.rmtree(group[3].data)
-        group.trim(1, 2, 3)
-        ends(group[3], old)
-        start(group[3], TODAY)
-        assert "loaded the snapshot" in group[3].said()
-        group[1].tool("--set", "quota=3G")
-
-
-def record_of_a_removed_host_is_retired_alike(old):
-    """A sandbox has fixed members, so this test writes the record that node 9 would have left."""
-    with Group(2, start=False) as group:
-        start(group[2], old)
-        group.ctl(1, "log", "append", "demo", "topic", "kv", "-", input=b"\1\0\x09\x52\2\x18\1")
-        write(Draw(random.Random(4)), group[2])
-        start(group[1], TODAY)
-        wait_for(lambda: "node 9" not in group[1].tool("--set", "quota=1G", status=2))
-        check_equal(*map(contents, group.servers))
-        for server in group.servers:
-            server.stop()
-            assert b"\x18" + b"\xff" * 8 + b"\x7f" in server.file.read_bytes()
-        # The file of the earlier release lets the format rise, too.
-        for server in group.servers:
-            start(server, TODAY)
-        group[1].tool("--set", "quota=1G")
-        check_equal(*map(contents, group.servers))
 
 
 def snapshots_pass_in_an_encrypted_group(old):
@@ -509,9 +491,8 @@ def scrubs_raise_no_false_alarm(old):
     with Hosts(start=False) as group:
         for server in group.servers:
             start(server, old)
-        if " 0.3" not in output([old, "--version"]):
-            enable_logins(group[1])
-            group[1].etcdctl("--user=root:secret", "auth", "disable")
+        enable_logins(group[1])
+        group[1].etcdctl("--user=root:secret", "auth", "disable")
         write(draw, *group.servers)
         room.compact(group[1])
         group.trim(1, 2, 3)
@@ -525,19 +506,17 @@ def scrubs_raise_no_false_alarm(old):
         group.await_agreement()
 
 
-EACH = [routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
-        store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
-        snapshots_pass_on_its_nodes_and_services, expiry_compaction_and_quota_are_applied_alike,
-        unfinished_compaction_stays_on_its_host, scrubs_raise_no_false_alarm]
-ONLY_0_3 = [large_quota_waits_for_all_servers, server_that_starts_after_the_rise_ends,
-            record_of_a_removed_host_is_retired_alike]
-SINCE_0_4 = [snapshots_pass_in_an_encrypted_group, logins_and_tokens_hold_in_both_releases,
-             saved_file_and_store_are_imported_by_the_other_release, later_routes_stay]
-SINCE_0_5 = SINCE_0_4 + [short_revisions_hold_in_both_releases]
-EARLIER = {"6b579ba0": ONLY_0_3, "5b8be5ee": SINCE_0_4 + [short_revisions_wait_for_all_servers]}
+CASES = [routes_metrics_and_statuses_stay, options_work_with_commands_of_the_other_release,
+         store_opens_after_an_upgrade_and_after_going_back, snapshots_pass_both_ways,
+         snapshots_pass_on_its_nodes_and_services, expiry_compaction_and_quota_are_applied_alike,
+         unfinished_compaction_stays_on_its_host, scrubs_raise_no_false_alarm,
+         snapshots_pass_in_an_encrypted_group, logins_and_tokens_hold_in_both_releases,
+         saved_file_and_store_are_imported_by_the_other_release, routes_of_locks_and_users_stay,
+         short_revisions_hold_in_both_releases, compaction_of_a_client_waits_for_all_servers,
+         compaction_of_a_client_waits_for_all_modules, requests_that_it_allows_are_applied_alike]
 
 for release, _, directory in (word.partition("=") for word in sys.argv[1:]):
-    for case in EACH + EARLIER.get(release, SINCE_0_5):
+    for case in CASES:
         if re.search(os.environ["CASE"], case.__name__):
             with ktap.case(f"{release}: {case.__name__}"):
                 if not directory:

@@ -351,6 +351,8 @@ static void submit(struct call *call, const void *request)
 {
 	const Kv__Entry entry = entry_of(call->method, request);
 
+	if (entry.is_case == KV__ENTRY__IS_COMPACT)
+		upgrade_before_compaction();
 	if (entry.is_case == KV__ENTRY__IS_COMPACT && entry.compact->physical)
 		command_add_then(call, &entry, compaction_await, NULL);
 	else

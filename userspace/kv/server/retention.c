@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Tells the operator of automatic compactions. A client that compacts by itself, as Kubernetes
- * does, relies on the revisions since then, and only sees its page tokens and watches expire.
- */
+/* Tells the operator of automatic compactions. Clients only see their tokens and watches expire. */
 #include <inttypes.h>
 
 #include "server.h"
@@ -25,10 +22,9 @@ void retention_note_compaction(const struct store *s, enum bound cause)
 		return;
 	causes[cause].quiet_until = server.now + LINE_INTERVAL;
 	say("%s: automatically compacted up to revision %" PRId64 ", and keeps %" PRId64
-	    " revisions, %s (%" PRIu64 " so far): if clients need more, raise the %s; %s",
+	    " revisions, %s (%" PRIu64 " so far): if clients need more, raise the %s",
 	    server.options.group, s->state.compacted, s->state.revision - s->state.compacted,
-	    causes[cause].text, causes[cause].count, causes[cause].name,
-	    "if they compact by themselves, run \"paxos-kv --set history=0\"");
+	    causes[cause].text, causes[cause].count, causes[cause].name);
 }
 
 void retention_print_counts(struct buffer *out, const char *metric)

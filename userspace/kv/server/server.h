@@ -233,6 +233,10 @@ bool load_end(void);
 const char *load_shortage(void);
 const char *load_coming_shortage(void);
 
+/* upgrade.c */
+/* A client's Compact is about to be submitted. */
+void upgrade_before_compaction(void);
+
 /* retention.c */
 /* For &store_hooks.bounded. */
 void retention_note_compaction(const struct store *s, enum bound cause);

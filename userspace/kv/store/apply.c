@@ -76,6 +76,9 @@ static enum error refusal(const struct store *s, const Kv__Entry *e)
 
 static enum error compact(struct store *s, int64_t revision)
 {
+	/* In a busy store, automatic compaction may always be ahead of the client. */
+	if (revision <= s->state.revision)
+		history_note_client(s);
 	if (revision <= s->state.compacted)
 		return ERR_COMPACTED;
 	if (revision > s->state.revision)
@@ -165,7 +168,10 @@ static enum error apply_entry(struct store *s, const uint8_t *head, struct bytes
 		wire_int(&a->bytes, F_LEASE_ID, e->renew->id);
 	if (!error) {
 		s->needs_damaged = false;
-		error = run_entry(s, e, node, a);
+		/* An entry that lacks room has changed nothing, so it can run again. */
+		do
+			error = run_entry(s, e, node, a);
+		while (error == ERR_NO_SPACE && history_give_way(s));
 		if (error == ERR_NO_SPACE && !s->state.importing)
 			raise_no_space(s, node);
 		history_end_revision(s);

@@ -8,6 +8,7 @@
 #include "store.h"
 
 #define COMPACT_STEP	1000	/* most revisions by which the history exceeds its setting */
+#define QUOTA_STEPS	64	/* a compaction for the quota frees about one such part */
 #define HELD_MIN	(8 * QUOTA_MIN)
 
 /* Handles one change of a sweep. Returns false if *@steps has not sufficed. */
@@ -80,6 +81,32 @@ static void compact_unasked(struct store *s, int64_t revision, enum bound cause)
 		s->hooks->bounded(s, cause);
 }
 
+void history_note_client(struct store *s)
+{
+	if (s->state.format >= FORMAT_CLIENT_COMPACTION)
+		s->state.client_compaction = s->state.revision;
+}
+
+/*
+ * A client that compacts by itself, as Kubernetes does, relies on the revisions since then. It
+ * counts as gone once all changes up to its last Compact have had to give way.
+ */
+static bool is_left_to_client(const Kv__State *state)
+{
+	return state->client_compaction && state->client_compaction >= state->compacted;
+}
+
+bool history_give_way(struct store *s)
+{
+	const Kv__State *state = &s->state;
+
+	if (!state->client_compaction || !state->history || state->importing ||
+	    state->compacted == state->revision)
+		return false;
+	compact_unasked(s, revision_that_frees(s, state->quota / QUOTA_STEPS), BOUND_QUOTA);
+	return true;
+}
+
 /* E16: some clients never compact. */
 void history_bound(struct store *s)
 {
@@ -87,13 +114,18 @@ void history_bound(struct store *s)
 	const int64_t old = s->bytes - s->live_bytes;
 	const int64_t room = MAX(state->quota - (store_used(s) - old), 0);
 	const int64_t oldest = state->revision - state->history;
+	const bool client_compacts = is_left_to_client(state);
+	/* A setting that the operator has chosen also holds beside such a client. */
+	const bool counts_revisions = !client_compacts || state->history != HISTORY_DEFAULT;
 
 	if (!state->history || state->compacted == state->revision)
 		return;
-	if (oldest > MAX(state->compacted, 0) + MIN(state->history / 8, COMPACT_STEP))
+	if (counts_revisions &&
+	    oldest > MAX(state->compacted, 0) + MIN(state->history / 8, COMPACT_STEP))
 		compact_unasked(s, oldest, BOUND_HISTORY);
-	else if (old > room / 2)
-		compact_unasked(s, revision_that_frees(s, old - room / 2 + room / 64), BOUND_QUOTA);
+	else if (!client_compacts && old > room / 2)
+		compact_unasked(s, revision_that_frees(s, old - room / 2 + room / QUOTA_STEPS),
+				BOUND_QUOTA);
 }
 
 static int64_t unheld(const struct store *s, int64_t revision)

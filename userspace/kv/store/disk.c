@@ -13,7 +13,7 @@
 #include "guard.h"
 #include "lack.h"
 
-#define FILE_VERSION	3	/* the highest; a file has the format of its state */
+#define FILE_VERSION	4	/* the highest; a file has the format of its state */
 #define BULK_BYTES	(8 * MIB)	/* a bulk reader needs so much, or this part of the file */
 #define BULK_SHARE	32
 #define BURST_MIN	MIB

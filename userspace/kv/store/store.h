@@ -14,7 +14,8 @@
 #include "util/tree.h"
 #include "util/wire.h"
 
-#define FORMAT		3	/* the highest format that this release knows */
+#define FORMAT		4	/* the highest format that this release knows */
+#define FORMAT_CLIENT_COMPACTION 4	/* from this format on, see history_note_client() */
 #define FORMAT_RETIRED	INT64_MAX	/* in the record of a removed host, which blocks no rise */
 #define NODES_MAX	64
 #define ALARMS_MAX	256
@@ -276,7 +277,11 @@ void holds_move(struct store *from, struct store *to);
 
 /* compact.c */
 void history_compact(struct store *s, int64_t revision);
+/* A client has sent a Compact, so automatic compaction leaves the history to it. */
+void history_note_client(struct store *s);
 void history_bound(struct store *s);
+/* Frees a part of the history that was left to a client. Returns false if there is none. */
+bool history_give_way(struct store *s);
 /* Drops the holds after whose revision more than @bytes of values have become dead. */
 void compaction_bound_holds(struct store *s, int64_t bytes);
 /* Appends the struct place of each dead record that the finished sweeps have left to a hold. */

@@ -524,6 +524,66 @@ static void e16_history_is_bounded_by_revisions_and_by_bytes(void)
 		check(i < 10);
 }
 
+static void update(struct replica *r, int count, size_t size)
+{
+	while (count--)
+		check(!apply(r, PUT("a", "%s"), filler(size)));
+}
+
+/* Release 0.8 does not know the rule. */
+static void e3_only_format_4_leaves_the_history_to_a_client(void)
+{
+	struct replica *r = begin();
+
+	check(!apply(r, "{server:{format:4}}") && !apply(r, "{settings:{format:3}}"));
+	check(!apply(r, "{settings:{quota:1048576}}") && !apply(r, "{compact:{revision:1}}"));
+	update(r, 90, 10000);
+	check(r->store->state.compacted > 30 && !r->store->state.client_compaction);
+}
+
+static void e16_history_is_left_to_a_client_that_compacts(void)
+{
+	struct replica *r = begin();
+	int64_t kept;
+
+	replica_raise(r);
+	update(r, HISTORY_DEFAULT + 2000, 1);
+	kept = r->store->state.compacted;
+	check(kept > 1 && apply(r, "{compact:{revision:1}}") == ERR_COMPACTED);
+	replica_reload(r);
+	replica_commit(r);
+	replica_reopen(r);
+	update(r, 3000, 1);
+	check(r->store->state.compacted == kept && !apply(r, "{settings:{history:80}}"));
+	check(r->store->state.revision - r->store->state.compacted == 80);
+}
+
+static void e16_history_of_a_client_gives_way_to_a_write(void)
+{
+	struct replica *r = begin();
+	const Kv__State *state = &r->store->state;
+
+	replica_raise(r);
+	check(!apply(r, "{settings:{quota:1048576}}"));
+	update(r, 40, 10000);
+	check(!apply(r, "{compact:{revision:1}}"));
+	update(r, 60, 10000);
+	check(state->compacted == 1);
+	update(r, 20, 10000);
+	check(state->compacted > 1 && state->revision - state->compacted > 95);
+
+	/* The client has not compacted again while the whole history was replaced. */
+	update(r, 40, 10000);
+	check(state->revision - state->compacted < 55);
+
+	check(apply(r, "{compact:{revision:1}}") == ERR_COMPACTED);
+	update(r, 50, 10000);
+	check(!apply(r, "{txn:{success:[{request_put:{key:'b',value:'%s'}}]}}", filler(250000)));
+	for (int key = 0; key < 3; key++)
+		check(!apply(r, PUT("%d", "%s"), key, filler(250000)));
+	check(!r->store->n_alarms && apply(r, PUT("c", "%s"), filler(100000)) == ERR_NO_SPACE);
+}
+
 static void e17_a_commit_is_flushed_and_a_crash_loses_only_the_rest(void)
 {
 	struct replica *r = begin();
@@ -1526,6 +1586,9 @@ int main(void)
 	run(e16_deep_nesting_is_refused);
 	run(e16_a_bad_value_changes_nothing);
 	run(e16_history_is_bounded_by_revisions_and_by_bytes);
+	run(e3_only_format_4_leaves_the_history_to_a_client);
+	run(e16_history_is_left_to_a_client_that_compacts);
+	run(e16_history_of_a_client_gives_way_to_a_write);
 	run(e17_a_commit_is_flushed_and_a_crash_loses_only_the_rest);
 	run(e17_a_commit_has_only_what_was_sealed);
 	run(e17_a_root_without_room_harms_neither_file_nor_snapshot);
