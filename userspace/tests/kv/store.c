@@ -251,7 +251,7 @@ static void e3_only_format_3_has_short_revisions(void)
 {
 	static const char setting[] = "{settings:{short_revisions:true}}";
 	uint8_t history[] = { 0, VALUE_WHOLE, 1, 0x5a, 4, 0x10, 9, 0x20, 1 };
-	uint8_t record[] = { 0, VALUE_WHOLE, 1, 0x52, 4, 0x18, 3, 0x22, 0 };
+	uint8_t record[] = { 0, VALUE_WHOLE, 1, 0x52, 4, 0x18, FORMAT, 0x22, 0 };
 	struct replica *r = begin();
 	uint8_t format;
 
@@ -462,7 +462,7 @@ static void e14_short_revisions_follow_only_a_good_clock(void)
 	r->last.recovery = (uint64_t)now;
 	check(!apply(r, PUT("a", "1")) && r->store->state.revision == brief + 1);
 	r->last.recovery += 100;
-	check(!apply(r, "{server:{format:3,clock:1800000000005000}}"));
+	check(!apply(r, "{server:{format:%d,clock:1800000000005000}}", FORMAT));
 	check(r->store->state.revision == brief + 500 && r->store->state.compacted == brief + 500);
 }
 
