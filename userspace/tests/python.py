@@ -254,7 +254,7 @@ def test_exit_releases_no_lock_of_a_daemon_thread():
         assert [claim.name for claim in log.claims()] == ['l']
 
 
-def test_close_raises_the_errors_that_nobody_has_read():
+def test_close_raises_the_unread_errors():
     log = at(0)
     futures = [log.submit(bytes(32769)) for _ in range(5)]
     raises(paxos.Failed, futures[0].result)

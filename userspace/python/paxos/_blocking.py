@@ -74,7 +74,7 @@ class Log:
     def submit(self, value: bytes, *, topic: str | None = None) -> Future[Receipt]:
         """Append a value without waiting. Values are applied in the order of the calls.
 
-        If nobody reads the future's error, close() raises it, or the process fails at its exit.
+        If the future's error stays unread, close() raises it, or the process fails at its exit.
         """
         return self._handle.submit(value, topic)
 
@@ -153,7 +153,7 @@ class Log:
     def close(self) -> None:
         """Wait for the calls in progress, release the locks, and end the log's thread.
 
-        Raises an Error if values of submit() have failed, and nobody has read their errors.
+        Raises an Error if values of submit() have failed, and their errors are still unread.
         After Ctrl-C, wait for at most one timeout, and then drop the calls that are not sent yet.
         """
         if self._handle.is_frozen():

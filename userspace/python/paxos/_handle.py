@@ -538,7 +538,7 @@ class Handle:
         self.urge(lambda: self._drop_jobs(errno.EINTR, 'the program was interrupted'))
 
     def take_unread_error(self) -> Error | None:
-        """After close(): get one exception for the errors of submit() that nobody has read."""
+        """After close(): get one exception for the unread errors of submit()."""
         if os.getpid() != self.pid:
             return None
         error = self._submissions.take_error()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The values of submit(), which nobody may be waiting for. Their loss must not go unnoticed."""
+"""The values of submit(), whose futures a program may ignore. Their loss must still be noticed."""
 from __future__ import annotations
 
 import errno
@@ -28,7 +28,7 @@ class Failure(NamedTuple):
 
 
 class Submissions:
-    """Counts the values of a log that have no result yet, and the errors that nobody has read."""
+    """Counts the values of a log that have no result yet, and the errors that are still unread."""
 
     def __init__(self, group: str | int, timeout: float) -> None:
         self.pid = os.getpid()
