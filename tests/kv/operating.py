@@ -379,7 +379,7 @@ def unfinished_import_serves_nothing_and_can_be_repeated():
         assert ask(group[3], "Range", **ALL)["kvs"] == source.call("Range", **ALL)["kvs"]
 
 
-def import_names_the_changes_that_it_has_missed():
+def import_beside_a_writing_client_fails():
     with Etcd() as etcd, Group(1) as group:
         source = Rpc(etcd.url)
         fill(source)
@@ -387,7 +387,8 @@ def import_names_the_changes_that_it_has_missed():
                               stderr=subprocess.PIPE) as command:
             while command.poll() is None:
                 source.call("Put", key=b"busy")
-            assert command.returncode == 0 and b"are not imported" in command.stderr.read()
+            assert command.returncode == 2 and b"stop the clients" in command.stderr.read()
+        refuses(14, None, Gateway(group[1].url).call, "Range", **ALL)
 
 
 def make_mirror_follows_the_store():
@@ -415,4 +416,4 @@ ktap.run([other_address_needs_tls_or_an_option,
           plain_clients_get_whole_answers, another_user_takes_over_one_host_at_a_time,
           import_keeps_revisions_versions_and_leases, import_reads_the_file_of_a_lost_group,
           unfinished_import_serves_nothing_and_can_be_repeated,
-          import_names_the_changes_that_it_has_missed, make_mirror_follows_the_store])
+          import_beside_a_writing_client_fails, make_mirror_follows_the_store])
