@@ -26,7 +26,6 @@ kernels=${KERNELS:-6.12 6.1 7.3 7.3-rt}
 
 # The commit of release 0.8, whose programs and nodes must work with this tree.
 last_release=ebf9b7c2
-releases=("$last_release")
 
 results=0
 
@@ -87,8 +86,4 @@ kernel_release() {
 die() {
 	printf '%s: %s\n' "${0##*/}" "$1" >&2
 	exit 1
-}
-
-tested_releases() {
-	echo "$last_release"
 }

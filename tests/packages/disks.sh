@@ -4,10 +4,10 @@
 # Make the two disks of tests/packages/hosts: "image" has the packages of this tree, and "image.old"
 # those of the last release. Source this file after steps.sh.
 #
-# shellcheck disable=SC2154	# the caller sets cache, codename, logs, releases, root and top
+# shellcheck disable=SC2154	# the caller sets cache, codename, last_release, logs, root and top
 
 make_old_root() {
-	make_root && make_clone "${releases[-1]}" && follow_readme &&
+	make_root && make_clone "$last_release" && follow_readme &&
 		apt_inside install etcd-client needrestart wireguard-tools &&
 		in_clone 'mkdir /srv/old; cp build/deb/*.deb /srv/old'
 }
@@ -16,7 +16,7 @@ make_old_root() {
 unpack_old_root() {
 	local kept=$cache/hosts-$codename sum
 
-	sum=$({ echo "${releases[-1]}"; declare -f image_begin make_root make_old_root; } | cksum)
+	sum=$({ echo "$last_release"; declare -f image_begin make_root make_old_root; } | cksum)
 	if [ -e "$kept/${sum% *}.tar" ]; then
 		rm -rf "$root" && mkdir "$root" && tar -C "$root" -xf "$kept/${sum% *}.tar" &&
 			cp -L /etc/resolv.conf "$root/etc/resolv.conf"
