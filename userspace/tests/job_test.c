@@ -122,7 +122,8 @@ static void expiry_overrides_each_grace_period(void)
 		for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 			const struct outcome o = play(cases[i]);
 
-			check(o.terminate[JOB_ALL] && o.terminate[JOB_ALL] <= renewal + TTL * 3 / 4);
+			check(o.terminate[JOB_ALL]);
+			check(o.terminate[JOB_ALL] <= renewal + TTL * 3 / 4);
 			check(o.lost == renewal + TTL * 9 / 10);
 		}
 	}

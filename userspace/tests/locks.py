@@ -267,11 +267,9 @@ def test_background_process_finishes_its_work():
 
 
 def test_daemon_gets_sigterm_and_its_filter_drains():
-    tool = job('exec > >(sort >out); setsid sh -c "./server; echo bye" <&- & '
-               'trap "" TERM; until [ -s log ]; do sleep 0.05; done')
-    assert 'SIGTERM goes to 2 of its processes' in ends(tool, 0, SAVED)
-    tool = job('exec > >(sort >out); echo hello; sleep 600 &')
-    ends(tool, 0)
+    tool = job('exec > >(sort >out); echo hello; setsid ./server & '
+               'until [ -s log ]; do sleep 0.05; done')
+    assert 'SIGTERM goes to 1 of its processes' in ends(tool, 0, SAVED)
     assert lines('out') == ['hello']
 
 

@@ -153,11 +153,12 @@ static void guard_step_aside(void)
 	sched_setscheduler(0, SCHED_RR, &(struct sched_param){ .sched_priority = 1 });
 }
 
-/* The timer repeats, in case that the guard is stopped again before it has set the next time. */
+/* The timer repeats, in case the guard is stopped again before it has set the next time. */
 static void guard_set_timer(const struct guard *g, uint64_t at)
 {
 	const struct itimerspec time = {
-		.it_value = { .tv_sec = (time_t)(at / 1000), .tv_nsec = (long)(at % 1000) * 1000000 },
+		.it_value.tv_sec = (time_t)(at / 1000),
+		.it_value.tv_nsec = (long)(at % 1000) * 1000000,
 		.it_interval.tv_nsec = TIMER_REPEAT_NS,
 	};
 

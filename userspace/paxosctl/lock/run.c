@@ -31,7 +31,7 @@
 #define REMINDER	60000	/* a waiter repeats that the group is silent */
 
 #define EXIT_HELD	EX_TEMPFAIL
-#define RUN_LOST	(-1)	/* not an exit code: the lock was not renewed, so the job was ended */
+#define RUN_LOST	(-1)	/* not an exit code: the job was ended for a lost lock */
 
 static const int forwarded[] = {
 	SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM, SIGWINCH,

@@ -149,8 +149,9 @@ static void watcher_claim_cb(const struct paxosnl_claim *claim, void *data)
 static void watcher_print_all(const struct watcher *w, const char *event)
 {
 	struct ctl *ctl = w->c->ctl;
+	void *at;
 
-	for (void *at = json_object_iter(w->before); at; at = json_object_iter_next(w->before, at)) {
+	for (at = json_object_iter(w->before); at; at = json_object_iter_next(w->before, at)) {
 		event_begin(ctl, event);
 		claim_print_text(&ctl->print, "election", "election", json_object_iter_key(at));
 		print_end(&ctl->print);
