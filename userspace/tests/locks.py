@@ -96,7 +96,10 @@ def ends(tool, status, log=None):
 
 
 def children(pid):
-    return [int(word) for word in ' '.join(lines(f'/proc/{pid}/task/{pid}/children')).split()]
+    try:
+        return [int(word) for word in Path(f'/proc/{pid}/task/{pid}/children').read_text().split()]
+    except (FileNotFoundError, ProcessLookupError):
+        return []
 
 
 def family(pid):
@@ -123,11 +126,11 @@ def follower():
     return json.loads(ctl('-j', 'sandbox', 'show')[1])[0]['leader'] % 3 + 1
 
 
-def signal_all(tool):
+def signal_all(tool, number=signal.SIGTERM):
     """Do what "systemctl stop" does."""
     for pid in family(tool.pid):
         with contextlib.suppress(ProcessLookupError):
-            os.kill(pid, signal.SIGTERM)
+            os.kill(pid, number)
 
 
 @contextlib.contextmanager
@@ -433,7 +436,8 @@ def run(test):
         finally:
             while started:
                 with started.pop() as process:
-                    process.kill()
+                    if process.poll() is None:
+                        signal_all(process, signal.SIGKILL)
             os.chdir('/')
 
 
