@@ -69,7 +69,7 @@ VIP_MANAGER = """VIP_ETCD_USER=patroni VIP_ETCD_PASSWORD=secret "$VIP_MANAGER" -
 
 
 class Host:
-    def __init__(self, group, node):
+    def __init__(self, group, node, with_tls):
         self.group, self.node, self.name = group, node, "abc"[node - 1]
         self.process = subprocess.Popen(
             ["unshare", "--net", "--mount", "--uts", "sh", "-c", BOOT, self.name,
@@ -80,8 +80,9 @@ class Host:
                 "peer", "eth0", "netns", str(self.process.pid)])
         self.run(f"ip address add 10.0.0.{node}/24 dev eth0; ip link set eth0 up;"
                  "ip route add default dev eth0")
-        group[node].launch("--listen", f"https://10.0.0.{node}:2379", "--cert", "/run/kv.pem",
-                           "--key", "/run/kv.key", prefix=self.enter)
+        tls = ["--listen", f"https://10.0.0.{node}:2379", "--cert", "/run/kv.pem", "--key",
+               "/run/kv.key"]
+        group[node].launch(*(tls if with_tls else []), prefix=self.enter)
 
     def run(self, script):
         return output([*self.enter, "bash", "-ec", SYSTEMCTL + script])
@@ -191,9 +192,9 @@ def install():
 
 
 @contextlib.contextmanager
-def three_hosts():
+def three_hosts(with_tls):
     with Group(port=2379, log_size=None, start=False) as group:
-        hosts = [Host(group, node) for node in (1, 2, 3)]
+        hosts = [Host(group, node, with_tls) for node in (1, 2, 3)]
         try:
             yield hosts
         except Exception:
@@ -207,14 +208,14 @@ def three_hosts():
 
 def commands_of_the_manual_start_a_database():
     version = install()
-    with three_hosts() as hosts:
+    with three_hosts(with_tls=False) as hosts:
         follow_manual(hosts, version, with_login=False)
         assert sum(host.is_primary() for host in hosts) == 1
 
 
 def another_host_takes_over_and_no_row_is_lost():
     version = install()
-    with three_hosts() as hosts:
+    with three_hosts(with_tls=True) as hosts:
         fail_over(hosts, version)
 
 

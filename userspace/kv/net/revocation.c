@@ -2,7 +2,7 @@
 /*
  * Certificate revocation lists. GnuTLS would search them linearly, and only during a handshake, but
  * the server also checks its open connections. The operator vouches for the files, so a list counts
- * whoever has signed it, and also after its date.
+ * without a check of its signature or its dates.
  */
 #include <sodium.h>
 #include <stdlib.h>
