@@ -140,7 +140,8 @@ static void renewal_after_sigterm_gives_no_time(void)
 
 static enum forward_reach reach(uint64_t witness_at, uint64_t guard_at)
 {
-	struct forward f = { .witness_at = witness_at, .guard_at = guard_at };
+	struct forward f = { .witness_at = witness_at, .guard_at = guard_at,
+			     .from_supervisor = true };
 
 	forward_request(&f, START);
 	return forward_take(&f);

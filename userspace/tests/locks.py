@@ -152,6 +152,16 @@ def test_server_gets_one_sigterm_however_it_is_stopped():
         assert not ends(tool, 0, SAVED)
 
 
+def test_stop_by_executable_reaches_the_server():
+    tool = serving(DIRECT)
+    until(lambda: len(family(tool.pid)) == 4)
+    ours = [str(pid) for pid in family(tool.pid)
+            if Path(f'/proc/{pid}/exe').samefile(BUILD / 'paxosctl')]
+    assert len(ours) == 3
+    subprocess.run(['sh', '-c', 'kill "$@"', 'killall', *ours], check=True)
+    ends(tool, 0, SAVED)
+
+
 def test_server_below_a_script_gets_one_sigterm():
     for stop in STOPS:
         tool = serving(BELOW_SCRIPT, kind='election')
@@ -263,6 +273,11 @@ def test_output_passes_a_slow_filter():
     for command in 'cat', 'gzip | zcat', 'sleep 2.5; cat':
         assert not ends(job(f'exec > >({{ {command}; }} >out); seq 2000'), 0)
         assert len(lines('out')) == 2000
+
+
+def test_output_passes_a_slow_reader_of_a_fifo():
+    assert not ends(job('mkfifo p; { sleep 2.5; cat; } <p >out & seq 2000 >p'), 0)
+    assert len(lines('out')) == 2000
 
 
 def test_background_process_finishes_its_work():

@@ -3,7 +3,9 @@
  * Many servers take a second SIGINT or SIGTERM as the order to abort. So the guard must not pass a
  * signal on to a process that got it from the sender. A signal does not say to whom else it was
  * sent, but two processes that nobody addresses by name show that: the witness is in the tool's
- * process group, and the guard is outside of it.
+ * process group, and the guard is outside of it. Both also match a sender that selects processes by
+ * their executable, like killall, and that does not reach the job. So only a supervisor, which is
+ * an ancestor of the tool, is trusted to have signalled all processes.
  */
 #include "forward.h"
 
@@ -28,10 +30,14 @@ static bool is_same_signal(const struct forward *r, uint64_t at)
 /* Get the processes that have the signal already, and forget the signal. */
 enum forward_reach forward_take(struct forward *r)
 {
+	const bool at_witness = is_same_signal(r, r->witness_at);
+	const bool at_guard = is_same_signal(r, r->guard_at);
 	enum forward_reach reach = REACH_TOOL;
 
-	if (is_same_signal(r, r->witness_at))
-		reach = is_same_signal(r, r->guard_at) ? REACH_ALL : REACH_GROUP;
+	if (at_witness && !at_guard)
+		reach = REACH_GROUP;
+	else if (at_witness && r->from_supervisor)
+		reach = REACH_ALL;
 	*r = (struct forward){ .tool_at = 0 };
 	return reach;
 }

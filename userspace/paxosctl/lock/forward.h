@@ -21,6 +21,7 @@ struct forward {
 	uint64_t tool_at;
 	uint64_t witness_at;
 	uint64_t guard_at;
+	bool from_supervisor;	/* the sender of the guard's copy is an ancestor of the tool */
 };
 
 void forward_request(struct forward *r, uint64_t now);

@@ -210,15 +210,50 @@ static void guard_read_orders(struct guard *g)
 		schedule_renew(&g->schedule, 0);
 }
 
+/* Returns 0 if the parent is outside this PID namespace, or hidden from this user. */
+static pid_t parent_of(pid_t pid)
+{
+	char path[32], line[128];
+	pid_t parent = 0;
+	FILE *status;
+
+	snprintf(path, sizeof(path), "/proc/%d/status", pid);
+	status = fopen(path, "re");
+	if (!status)
+		return 0;
+	while (fgets(line, sizeof(line), status) && sscanf(line, "PPid: %d", &parent) != 1)
+		continue;
+	fclose(status);
+	return parent;
+}
+
+/* A sender outside this PID namespace has the number 0, and counts like init. */
+static bool is_ancestor(pid_t sender)
+{
+	pid_t pid = getppid();
+
+	if (sender <= 1)
+		return true;
+	while (pid && pid != sender)
+		pid = parent_of(pid);
+	return pid == sender;
+}
+
 static void guard_read_signals(struct guard *g)
 {
 	struct signalfd_siginfo info;
 
 	while (read(g->signals, &info, sizeof(info)) > 0) {
-		if (info.ssi_signo < SIGNALS)
+		const pid_t sender = (pid_t)info.ssi_pid;
+
+		if (info.ssi_signo == SIGCHLD || info.ssi_signo == SIGCONT)
+			continue;
+		if (info.ssi_signo < SIGNALS) {
 			g->forwards[info.ssi_signo].guard_at = nl_uptime();
-		else if ((pid_t)info.ssi_pid == g->witness && (uint32_t)info.ssi_int < SIGNALS)
+			g->forwards[info.ssi_signo].from_supervisor = is_ancestor(sender);
+		} else if (sender == g->witness && (uint32_t)info.ssi_int < SIGNALS) {
 			g->forwards[info.ssi_int].witness_at = nl_uptime();
+		}
 	}
 }
 

@@ -5,11 +5,13 @@
  */
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/capability.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -125,18 +127,18 @@ static void walk(pid_t pid, unsigned int depth, bool (*visit)(pid_t pid, void *d
 }
 
 /*
- * Get the inode of the pipe that is a process's standard input, 0 = none. This reads the link,
- * because stat() would hang on a file of an unreachable NFS server.
+ * Get the inode of the pipe or FIFO that is a process's standard input, 0 = none. Without
+ * AT_STATX_DONT_SYNC, this would hang on a file of an unreachable NFS server.
  */
 static unsigned long long input_pipe(pid_t pid)
 {
-	char path[64], input[64] = "";
-	unsigned long long inode;
+	struct statx input;
+	char path[64];
 
 	snprintf(path, sizeof(path), "/proc/%d/fd/0", pid);
-	if (readlink(path, input, sizeof(input) - 1) < 0)
+	if (statx(AT_FDCWD, path, AT_STATX_DONT_SYNC, STATX_TYPE | STATX_INO, &input))
 		return 0;
-	return sscanf(input, "pipe:[%llu]", &inode) == 1 ? inode : 0;
+	return S_ISFIFO(input.stx_mode) ? input.stx_ino : 0;
 }
 
 static bool is_filter(pid_t pid)

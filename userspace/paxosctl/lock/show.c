@@ -57,15 +57,6 @@ struct watcher {
 	int rc;
 };
 
-/* Names and values come from other hosts. Escape them, so that they cannot control the terminal. */
-static void claim_print_text(struct print *p, const char *key, const char *label, const char *text)
-{
-	char *escaped = p->json ? NULL : escape(text, strlen(text));
-
-	print_string(p, key, label, p->json ? text : escaped);
-	free(escaped);
-}
-
 /**
  * claim_print - print the fields of a claim
  * @p: the output
@@ -73,15 +64,15 @@ static void claim_print_text(struct print *p, const char *key, const char *label
  */
 void claim_print(struct print *p, const struct paxosnl_claim *claim)
 {
-	claim_print_text(p, claim->election ? "election" : "lock",
-			 claim->election ? "election" : "lock", claim->name);
+	const char *kind = claim->election ? "election" : "lock";
+
+	print_name(p, kind, kind, claim->name);
 	print_number(p, "node", "node", claim->node);
 	print_number(p, "pid", "pid", claim->pid);
 	print_number(p, "ttl", "ttl", claim->ttl);
 	if (claim->token)
 		print_number(p, "token", "token", claim->token);
-	if (*claim->value)
-		claim_print_text(p, "value", "value", claim->value);
+	print_name(p, "value", "value", claim->value);
 }
 
 static bool claimant_wants(const struct claimant *c, const struct paxosnl_claim *claim)
