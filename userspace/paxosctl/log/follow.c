@@ -40,7 +40,7 @@
  * @deleted: the group was stopped or deleted
  * @sessions: session table, used to detect repeated values; NULL if the user gave "raw"
  * @confused: @sessions refused an entry
- * @multiline: instance of a value that cannot be printed because it has a newline, 0 = none
+ * @multiline: instance of a value that cannot be printed because of a line break, 0 = none
  * @topic: print the values with this topic, NULL = those without a topic
  * @numbered: print the instance before each value
  * @file: the state file, if it is open
@@ -91,11 +91,16 @@ struct follow {
 	bool recovered;
 };
 
-/* A program that reads lines would take each line of the value for a value of its own. */
+/*
+ * A program that reads lines would take each line of the value for a value of its own. Python, Java
+ * and Node.js also end a line at a CR, which is harmless only as the last byte.
+ */
 static bool follow_would_split(const struct print *p, const struct paxosnl_entry *value)
 {
-	return !p->json && !p->terminal && value->length &&
-	       memchr(value->value, '\n', value->length);
+	if (p->json || p->terminal || !value->length)
+		return false;
+	return memchr(value->value, '\n', value->length) ||
+	       memchr(value->value, '\r', value->length - 1);
 }
 
 /*
@@ -299,7 +304,7 @@ static int follow_read(struct follow *follow)
 			return follow_refuse_file(follow);
 		if (follow->multiline)
 			return fail("the value at instance %" PRIu64
-				    " has a newline, so it would look like several values: run the command with -j, which prints any value on one line",
+				    " has a line break, so it would look like several values: run the command with -j, which prints any value on one line; add \"count 1\" to pass only this value",
 				    follow->multiline);
 		again = follow->lost || follow->trimmed;
 		if (again) {
