@@ -18,7 +18,6 @@
 #include "netlink/nl.h"
 #include "snapshot/snapshot.h"
 #include "trim/trim.h"
-#include "util/secret.h"
 
 /* Print the error, and return its exit code. */
 static int snapshot_fail(struct store *st, int error, const char *verb)
@@ -233,7 +232,6 @@ static int snapshot_read(struct ctl *ctl, int argc, char **argv)
 		     s.has_state ? "" : ", and has only sessions");
 		rc = EXIT_REFUSED;
 	}
-	rc = rc ? : secret_protect(fileno(ctl->print.file), "/dev/stdout");
 	if (!rc && snapshot_read_state(&s, snapshot_from_cb, &ctl->print))
 		rc = fail("cannot copy the snapshot of \"%s\": %s", st.name, strerror(errno));
 	snapshot_close(&s);
