@@ -304,6 +304,40 @@ static int resolve_member(struct ctl *ctl, const struct stored *s, const char *h
 	return EXIT_DONE;
 }
 
+static int request_removal(struct ctl *ctl, const struct stored *s, uint32_t node, uint32_t timeout,
+			   bool force)
+{
+	const char *name = s->spec.name;
+	int rc;
+
+	if (voters_include(ctl, name, node)) {
+		note_no_quorum(ctl, name);
+		note(ctl, "waiting for the voters to remove node %u", node);
+		return voters_remove(ctl, name, node, timeout, force);
+	}
+	if (node == s->spec.group.node || !s->member[node - 1].node)
+		return quorum_await_known(ctl, name, now_ms() + timeout);
+	rc = force ? EXIT_DONE : copies_allow_removal(ctl, name, node);
+	if (rc)
+		return rc;
+	note(ctl, "node %u is no voter: repeat this on each host whose \"member show\" lists it",
+	     node);
+	return member_remove(ctl, name, node, timeout);
+}
+
+/* The host is recorded first, because the removal may take effect after an interruption. */
+static int remove_node(struct ctl *ctl, const struct stored *s, uint32_t node,
+		       const struct paxosnl_address *address, uint32_t timeout, bool force)
+{
+	int rc;
+
+	former_record(s, node, address);
+	rc = request_removal(ctl, s, node, timeout, force);
+	if (rc == EXIT_REFUSED)
+		former_record(s, node, &(struct paxosnl_address){ .family = 0 });
+	return rc;
+}
+
 /* A removed node may repeat its own removal, so the hosts are not read by read_group(). */
 static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 {
@@ -330,26 +364,13 @@ static int cluster_remove(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	node = host_node(&s, &address) ? : listed_node(ctl, name, &address);
-	if (node)
-		former_record(&s, node, &address);
-	if (!node) {
+	if (node) {
+		rc = remove_node(ctl, &s, node, &address, timeout, force);
+	} else {
 		/* The command is repeated, or mistyped. Another host may have that id by now. */
 		node = former_find(&s, host, &address);
 		rc = node ? quorum_await_known(ctl, name, now_ms() + timeout) :
 			    refuse_unknown(&s, host, &address);
-	} else if (voters_include(ctl, name, node)) {
-		note_no_quorum(ctl, name);
-		note(ctl, "waiting for the voters to remove node %u", node);
-		rc = voters_remove(ctl, name, node, timeout, force);
-	} else if (node == s.spec.group.node || !s.member[node - 1].node) {
-		rc = quorum_await_known(ctl, name, now_ms() + timeout);
-	} else {
-		rc = force ? EXIT_DONE : copies_allow_removal(ctl, name, node);
-		if (rc)
-			return rc;
-		note(ctl, "node %u is no voter: repeat this on each host whose \"member show\" lists it",
-		     node);
-		rc = member_remove(ctl, name, node, timeout);
 	}
 	rc = rc ? : stored_update(ctl, name);
 	if (!rc)

@@ -205,11 +205,18 @@ static int ask_after_stop(struct ctl *ctl, const struct stored *s, const struct 
 		return rc;
 	works = runs && group.state == PAXOS_STATE_VOTING &&
 		group_cause(ctl->nl, &group) != PAXOS_CAUSE_JOURNAL_HANGS;
-	if (!works)
-		return others_allow_empty(ctl, s, r);
-	rc = group_remove(ctl, name, NULL) ? : others_allow_empty(ctl, s, r);
-	if (rc && !journal_wait_closed(ctl->nl, name, s->spec.journal))
-		stored_start(ctl, name);
+	if (works) {
+		rc = group_remove(ctl, name, NULL);
+		if (rc)
+			return rc;
+		runs = false;
+	}
+	rc = others_allow_empty(ctl, s, r);
+	if (rc && works)
+		runs = !journal_wait_closed(ctl->nl, name, s->spec.journal) &&
+		       !stored_start(ctl, name);
+	if (rc && !runs)
+		note(ctl, "this node is stopped: if its journal is intact, run \"systemctl reload paxosd\"");
 	return rc;
 }
 
