@@ -1174,9 +1174,6 @@ typedef void (*paxosnl_claim_cb)(const struct paxosnl_claim *claim, void *data);
  *
  * This is a linearizable read: the function blocks in paxosnl_log_sync() first.
  *
- * To watch the claims for changes, call this function after each paxosnl_log_run(). After the first
- * successful call, paxosnl_log_run() returns whenever the claims may have changed.
- *
  * Return: as paxosnl_log_sync() or paxosnl_log_claims_stale(). The result is PAXOSNL_NOT_KNOWN if
  * no quorum confirms a leader in time. After an error, @cb has not been called.
  */
@@ -1190,6 +1187,9 @@ enum paxosnl_status paxosnl_log_claims(struct paxosnl_log *log, paxosnl_claim_cb
  *
  * This needs no quorum, so a partitioned node may name a holder that has been replaced. An event
  * loop gets the current claims by calling this function after paxosnl_log_barrier() has succeeded.
+ *
+ * To watch the claims for changes, call this function after each paxosnl_log_run(). Once the claims
+ * have been listed, paxosnl_log_run() returns whenever they may have changed.
  *
  * Return: PAXOSNL_OK; PAXOSNL_FAILED with ENODATA if the node has not joined its group yet, or
  * waits for a snapshot; or another error.
