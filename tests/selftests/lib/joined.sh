@@ -95,12 +95,6 @@ lose_disk() {
 	done
 }
 
-# lose_log HOST: only the journal and the snapshots go. Unlike "cluster leave", this keeps the
-# permissions, so the programs there keep running.
-lose_log() {
-	ctl "$1" group stop "$group" force && rm -r "${work:?}/disk/$1/$group".*
-}
-
 # join_empty HOST FILE [WORD...]: after lose_disk, join whatever the state of the other voters
 join_empty() {
 	ctl "$1" cluster join "${@:2}" journal "$work/disk/$1/$group.journal" replace force

@@ -41,6 +41,15 @@ await_servers() {
 	done
 }
 
+# leave_under_server HOST: delete the group, and keep the server running. It would end if it saw
+# that "cluster leave" has revoked its permission.
+leave_under_server() {
+	kill -STOP "${server[$1]}"
+	ctl "$1" cluster leave "$group" force
+	ctl "$1" service allow "$group" user 4000 min-size 17G
+	kill -CONT "${server[$1]}"
+}
+
 # kill_servers SIGNAL HOST...
 kill_servers() {
 	local i
