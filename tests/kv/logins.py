@@ -229,7 +229,7 @@ def refusals_of_each_call(server):
     """Map each caller and call to the text with which the server denies it, or to None."""
     root, key, foreign = enable(server, password="secret"), {"key": b"app/a"}, {"key": b"b"}
     add_user(root, "guest", password="secret")
-    callers = {"nobody": None, "forger": "bad.1", "guest": token(root, "guest"),
+    callers = {"anonymous": None, "forger": "bad.1", "guest": token(root, "guest"),
                "app": token(root, "app")}
     leases = {"an empty lease": None, "a lease of app": key, "a foreign lease": foreign}
     leader = {"leader": key | {"name": b"app", "rev": 1, "lease": 1}}
@@ -283,13 +283,13 @@ def refusals_of_each_call(server):
 
 def u3_each_call_is_denied_as_by_a_recent_etcd():
     # Patroni asks for the members before it logs in. etcd 3.5.32 gives Status to each user, too.
-    allowed = {("nobody", "MemberList"), ("forger", "MemberList"), ("guest", "Status"),
+    allowed = {("anonymous", "MemberList"), ("forger", "MemberList"), ("guest", "Status"),
                ("app", "Status")}
     # etcd ends this stream without a reason.
-    allowed |= {(caller, "Observe") for caller in ("nobody", "forger", "guest")}
+    allowed |= {(caller, "Observe") for caller in ("anonymous", "forger", "guest")}
     with Etcd(None, "--bcrypt-cost=4", program=sys.argv[1]) as etcd, Group(1) as group:
         theirs, ours = refusals_of_each_call(etcd), refusals_of_each_call(group[1])
-    assert theirs["guest", "Compact"] and theirs["nobody", "LeaseGrant"], "this etcd is too old"
+    assert theirs["guest", "Compact"] and theirs["anonymous", "LeaseGrant"], "etcd is too old"
     differences = {call: (text, ours[call]) for call, text in theirs.items()
                    if ours[call] not in (text, "unimplemented") and call not in allowed}
     assert not differences, differences
@@ -306,18 +306,18 @@ def u3_server_that_is_behind_lets_no_user_compact():
                       lambda _: outcome(app.call, "Compact", revision=revision)) == [DENIED]
 
 
-def u3_server_without_a_store_grants_no_lease():
+def u3_server_that_starts_behind_grants_no_lease():
     """The log does not refuse this entry, so the server must first learn that logins are on."""
-    def start_anew():
+    def enable_and_restart():
+        ask(group[1], "Put", key=b"a")
+        group[1].rpc = enable(group[1])
         group[3].stop()
-        shutil.rmtree(group[3].data)
         group[3].start(ready=False)
 
     with Group() as group:
-        root = enable(group[1])
-        assert behind(group, start_anew, lambda _: outcome(
+        assert behind(group, enable_and_restart, lambda _: outcome(
             Gateway(group[3].url).call, "LeaseGrant", TTL=60)) == [NO_NAME]
-        assert "leases" not in root.call("LeaseLeases")
+        assert "leases" not in group[1].call("LeaseLeases")
 
 
 def u4_each_key_needs_its_right():
