@@ -144,7 +144,7 @@ static void watcher_print_all(const struct watcher *w, const char *event)
 
 	for (at = json_object_iter(w->before); at; at = json_object_iter_next(w->before, at)) {
 		event_begin(ctl, event);
-		claim_print_text(&ctl->print, "election", "election", json_object_iter_key(at));
+		print_name(&ctl->print, "election", "election", json_object_iter_key(at));
 		print_end(&ctl->print);
 	}
 }
