@@ -511,6 +511,23 @@ def import_fails_after_each_write_but_lets_leases_end() -> None:
                 assert contents(group[1]) == contents(source)
 
 
+def import_from_etcd_3_4_fails_after_a_change_of_rights() -> None:
+    for method, fields in (("RoleRevokePermission", {"role": "app", **ALL}),
+                           ("UserRevokeRole", {"name": "bob", "role": "app"})):
+        with etcd_of(RELEASES[0]) as etcd, Group(1) as group:
+            source = Rpc(etcd.url)
+            for n in range(10):
+                source.call("Put", key=b"marked%d" % n)
+            source.call("RoleAdd", name="app")
+            source.call("RoleGrantPermission", name="app", perm=ALL)
+            source.call("UserAdd", name="bob", password="secret")
+            source.call("UserGrantRole", user="bob", role="app")
+            with before_first_key(etcd, lambda: source.call(method, **fields)) as url:
+                assert "has written during the import" in tool(group[1], "--import", url, status=2)
+            is_not_served(group[1])
+            tool(group[1], "--import", etcd.url)
+
+
 def import_without_the_role_root_changes_nothing() -> None:
     for program in RELEASES:
         with etcd_of(program) as etcd, Group(1) as group:
@@ -593,5 +610,6 @@ ktap.run([e14_each_file_brings_its_settings_and_short_revisions, e14_long_revisi
           export_asks_again_for_a_page_that_the_store_gives_up, names_of_any_shape_are_all_copied,
           large_values_after_small_ones_need_little_memory,
           import_fails_after_each_write_but_lets_leases_end,
+          import_from_etcd_3_4_fails_after_a_change_of_rights,
           import_without_the_role_root_changes_nothing, export_to_a_lower_revision_changes_nothing,
           way_back_of_the_manual_keeps_the_revision_from_falling])

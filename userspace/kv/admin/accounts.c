@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The users and roles of an import. */
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "client.h"
@@ -111,15 +112,78 @@ void require_accounts(struct client *from)
 		client_fail(from, "only the role root can read the users and roles, without which the copy would be open to all: use \"--from-user root\"");
 }
 
-uint64_t accounts_revision(struct client *c)
+static void describe_role(struct client *c, char *name, struct buffer *out)
+{
+	Kv__RoleName ask = KV__ROLE_NAME__INIT;
+	const Kv__RightsResponse *r;
+	size_t n;
+
+	ask.role = name;
+	r = client_call(c, AUTH "RoleGet", &ask, &kv__rights_response__descriptor);
+	buffer_print(out, "role %s %zu\n", name, r->n_perm);
+	for (n = 0; n < r->n_perm; n++)
+		wire_pack(out, r->perm[n]);
+}
+
+static void describe_user(struct client *c, char *name, struct buffer *out)
+{
+	Kv__Named ask = KV__NAMED__INIT;
+	const Kv__RolesResponse *r;
+	size_t n;
+
+	ask.name = name;
+	r = client_call(c, AUTH "UserGet", &ask, &kv__roles_response__descriptor);
+	buffer_print(out, "user %s %zu\n", name, r->n_roles);
+	for (n = 0; n < r->n_roles; n++)
+		buffer_print(out, "%s\n", r->roles[n]);
+}
+
+static void describe_accounts(struct client *c, struct buffer *out)
+{
+	const Kv__Empty nothing = KV__EMPTY__INIT;
+	Kv__RolesResponse *roles;
+	Kv__UsersResponse *users;
+	size_t n;
+
+	if (!client_try(c, AUTH "RoleList", &nothing, &kv__roles_response__descriptor)) {
+		if (client_code(c) != CODE_UNIMPLEMENTED)
+			client_fail(c, NULL);
+		return;
+	}
+	roles = client_keep(c);
+	client_call(c, AUTH "UserList", &nothing, &kv__users_response__descriptor);
+	users = client_keep(c);
+	for (n = 0; n < roles->n_roles; n++)
+		describe_role(c, roles->roles[n], out);
+	for (n = 0; n < users->n_users; n++)
+		describe_user(c, users->users[n], out);
+	buffer_print(out, "logins %d\n", users->n_users && has_logins(c));
+	response_free(roles);
+	response_free(users);
+}
+
+/* etcd 3.4 does not tell the revision of its accounts. */
+struct buffer accounts_mark(struct client *c)
 {
 	const Kv__Empty nothing = KV__EMPTY__INIT;
 	const Kv__AuthStatusResponse *status =
 		client_try(c, AUTH "AuthStatus", &nothing, &kv__auth_status_response__descriptor);
+	struct buffer mark = { NULL };
 
-	if (!status && client_code(c) != CODE_UNIMPLEMENTED)
+	if (status)
+		buffer_print(&mark, "revision %" PRIu64, status->authrevision);
+	else if (client_code(c) == CODE_UNIMPLEMENTED)
+		describe_accounts(c, &mark);
+	else
 		client_fail(c, NULL);
-	return status ? status->authrevision : 0;
+	return mark;
+}
+
+bool accounts_have_changed(struct client *c, const struct buffer *mark)
+{
+	struct buffer now __attribute__((cleanup(buffer_free))) = accounts_mark(c);
+
+	return bytes_compare(buffer_bytes(&now), buffer_bytes(mark));
 }
 
 void copy_accounts(struct import *i)

@@ -292,12 +292,12 @@ void admin_import(const struct endpoint *from, const struct endpoint *to)
 	struct import i = { .from = client_open(from), .id = random_id() };
 	struct buffer encoded = { NULL };
 	const Kv__KeyValue *kv;
+	struct buffer accounts;
 	struct listing keys;
-	uint64_t accounts;
 	struct mark mark;
 
 	require_accounts(i.from);
-	accounts = accounts_revision(i.from);
+	accounts = accounts_mark(i.from);
 	mark = mark_take(i.from);
 	keys = listing_begin(i.from);
 	keys.keeps_revision = true;
@@ -314,9 +314,10 @@ void admin_import(const struct endpoint *from, const struct endpoint *to)
 	}
 	send_keys(&i);
 	check_keys_unchanged(&i);
-	if (has_changed_since(i.from, mark) || accounts_revision(i.from) != accounts)
+	if (has_changed_since(i.from, mark) || accounts_have_changed(i.from, &accounts))
 		client_fail(i.from, "a client has written during the import: stop the clients");
 	import_end(&i);
+	buffer_free(&accounts);
 	buffer_free(&encoded);
 	client_close(i.from);
 }

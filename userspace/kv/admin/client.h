@@ -125,8 +125,9 @@ void import_account(Kv__Import *step, void *import);
 void send_account(struct import *i, Kv__Account *a, bool is_user);
 /* Ends the process unless the client may read the users and roles. */
 void require_accounts(struct client *from);
-/* Changes with each change of the accounts, except in etcd 3.4, where it is 0. */
-uint64_t accounts_revision(struct client *c);
+/* Records the state of the users and roles. The caller calls buffer_free(). */
+struct buffer accounts_mark(struct client *c);
+bool accounts_have_changed(struct client *c, const struct buffer *mark);
 void copy_accounts(struct import *i);
 bool has_logins(struct client *c);
 
