@@ -206,9 +206,9 @@ def u11_web_page_needs_a_token():
 class Keeper:
     """Stands for the unit paxos-kv-ports@NAME, and for the link that enables its server."""
 
-    def __init__(self, group, name="demo"):
-        self.name, self.home = name, pathlib.Path(group.dir.name, f"ports-{name}")
-        self.home.mkdir()
+    def __init__(self, name="demo"):
+        self.name, self.home = name, pathlib.Path("/run/ports", name)
+        self.home.mkdir(parents=True)
         self.prefix = ["env", f"PAXOS_KV_PORTS={self.home}/socket"]
         self.link = LINKS / f"paxos-kv@{name}.service"
 
@@ -237,9 +237,10 @@ class Keeper:
     def __exit__(self, *_):
         self.kill()
         self.link.unlink(missing_ok=True)
+        shutil.rmtree(self.home)
 
 
-def stranger_can_listen(url):
+def stranger_can_listen(url, hosts=("127.0.0.1", "0.0.0.0", "::", "::ffff:127.0.0.1")):
     def listens(host, options):
         with socket_of(STRANGER, host) as listener:
             for option in options:
@@ -253,19 +254,19 @@ def stranger_can_listen(url):
         return True
 
     address, port = socket.SO_REUSEADDR, socket.SO_REUSEPORT
-    return any(listens(host, options) for host in ("127.0.0.1", "0.0.0.0", "::", "::ffff:127.0.0.1")
+    return any(listens(host, options) for host in hosts
                for options in ((), (address,), (port,), (address, port)))
 
 
-def is_reserved(url):
-    with socket.socket() as client:
-        refused = client.connect_ex(("127.0.0.1", port_of(url))) == errno.ECONNREFUSED
-    return refused and not stranger_can_listen(url)
+def is_reserved(url, host="127.0.0.1"):
+    with socket_of(ROOT, host) as client:
+        refused = client.connect_ex((host, port_of(url))) == errno.ECONNREFUSED
+    return refused and not stranger_can_listen(url) and not stranger_can_listen(url, [host])
 
 
 def u12_port_of_a_stopped_server_is_reserved_until_it_is_disabled():
     need_users()
-    with Group(1, start=False) as group, Keeper(group) as keeper:
+    with Group(1, start=False) as group, Keeper() as keeper:
         server = group[1]
         # Without a reservation, as in release 0.8. Its connections outlast it.
         server.start()
@@ -287,7 +288,7 @@ def u12_port_of_a_stopped_server_is_reserved_until_it_is_disabled():
 
 def u12_reservation_follows_the_addresses():
     need_users()
-    with Group(1, start=False) as group, Keeper(group) as keeper:
+    with Group(1, start=False) as group, Keeper() as keeper:
         server, first, second = group[1], group[1].url, f"http://127.0.0.1:{next(ports)}"
         keeper.serve(server, "--listen", second)
         server.stop()
@@ -306,13 +307,13 @@ def u12_two_groups_never_share_a_port():
 
     need_users()
     with Group(1, start=False) as a, Group(1, start=False) as b, \
-            Keeper(a) as first, Keeper(b, "other") as second:
+            Keeper() as first, Keeper("other") as second:
         server, other, own = a[1], b[1], b[1].url
         first.serve(server)
         other.url = server.url
         assert is_in_use()
         server.stop()
-        assert is_in_use()
+        assert is_in_use() and f"cannot reserve {server.url}" in other.said()
         first.serve(server)
         other.url = own
         second.serve(other)
@@ -321,9 +322,41 @@ def u12_two_groups_never_share_a_port():
             assert is_reserved(each.url)
 
 
+def u12_other_family_of_localhost_is_reserved():
+    need_users()
+    with Group(1, start=False) as group, Keeper() as keeper:
+        server = group[1]
+        for host, alias in ("127.0.0.1", "::1"), ("[::1]", "127.0.0.1"):
+            server.url = f"http://{host}:{next(ports)}"
+            keeper.serve(server)
+            assert is_reserved(server.url, alias)
+            server.stop()
+            assert is_reserved(server.url, alias)
+        server.url, former = f"http://127.0.0.1:{next(ports)}", server.url
+        both = f"http://[::1]:{port_of(server.url)}"
+        keeper.serve(server, "--listen", both)
+        assert Client(both).call("Put", key=b"a") and stranger_can_listen(former)
+
+
+def u12_two_groups_may_have_one_port_in_different_families():
+    need_users()
+    with Group(1, start=False) as a, Group(1, start=False) as b, \
+            Keeper() as first, Keeper("other") as second:
+        b[1].url = f"http://[::1]:{port_of(a[1].url)}"
+        for _ in range(2):
+            first.serve(a[1])
+            second.serve(b[1])
+            Client(a[1].url).call("Put", key=b"a")
+            assert "kvs" not in Client(b[1].url).call("Range", key=b"a")
+            a[1].stop()
+            b[1].stop()
+        second.kill()
+        assert is_reserved(a[1].url) and is_reserved(a[1].url, "::1")
+
+
 def u12_server_does_not_depend_on_the_keeper():
     need_users()
-    with Group(1, start=False) as group, Keeper(group) as keeper:
+    with Group(1, start=False) as group, Keeper() as keeper:
         server = group[1]
         keeper.serve(server)
         keeper.kill()
@@ -464,4 +497,6 @@ ktap.run([u10_stranger_gets_only_probes_and_metrics, u10_insecure_admits_a_stran
           u12_server_does_not_depend_on_the_keeper,
           u13_revoked_certificate_loses_new_open_and_resumed_sessions,
           u13_list_in_the_file_of_the_authorities_counts,
-          u13_server_does_not_start_with_an_unusable_list])
+          u13_server_does_not_start_with_an_unusable_list,
+          u12_other_family_of_localhost_is_reserved,
+          u12_two_groups_may_have_one_port_in_different_families])

@@ -5,6 +5,9 @@
  * (U12). That socket does not listen, so clients are refused at once and fail over. It has
  * SO_REUSEPORT, with which the kernel admits only sockets of the same user beside it.
  *
+ * A client of "localhost" tries both 127.0.0.1 and ::1. So if the server has a loopback address of
+ * one family, the keeper also holds that port on the other family's, which is the alias.
+ *
  * A server sends its addresses as lines of "HOST PORT", and gets a byte for each: 1 if it is
  * reserved. It stays connected while it runs. The keeper stores the lines for the next boot.
  */
@@ -25,10 +28,12 @@
 #define LIST_MAX	(LISTENERS_MAX * LINE_MAX_BYTES)
 #define ANSWER_TIME	10	/* seconds */
 #define CHECK_INTERVAL	250	/* ms, while no server is connected */
+#define KEEPER_ADVICE	"the unit paxos-kv-ports@ must run, with the same User= as this server"
 
 struct reservation {
 	char line[LINE_MAX_BYTES];
 	int fd;		/* -1 = the address is not available */
+	int alias_fd;	/* likewise, or the address has no alias */
 };
 
 struct reservations {
@@ -73,11 +78,16 @@ void ports_reserve(const struct url *urls, size_t count, bool *reserved)
 		buffer_print(&list, "%s %s\n", urls[i].host, urls[i].port);
 	if (connect(fd, (struct sockaddr *)&keeper, sizeof(keeper)) ||
 	    send(fd, list.data, list.length, MSG_NOSIGNAL) < 0 ||
-	    recv(fd, answer, sizeof(answer), 0) < 0)
-		say("cannot reserve the ports at %s: %m: %s", path,
-		    "the unit paxos-kv-ports@ must run, with the same User= as this server");
-	for (i = 0; i < count; i++)
+	    recv(fd, answer, sizeof(answer), 0) < 0) {
+		say("cannot reserve the ports at %s: %m: %s", path, KEEPER_ADVICE);
+		return;
+	}
+	for (i = 0; i < count; i++) {
 		reserved[i] = answer[i];
+		if (!reserved[i] && strcmp(urls[i].port, "0"))
+			say("cannot reserve %s: it must be free, and %s", urls[i].text,
+			    KEEPER_ADVICE);
+	}
 }
 
 static int set_option(int fd, int name, int value)
@@ -97,8 +107,19 @@ static bool occupy(int fd, const struct addrinfo *address)
 	       !set_option(fd, SO_REUSEPORT, 1);
 }
 
-/* Returns the socket, or -1. */
-static int reserve(const char *line)
+/* Returns the socket, or -1. With @shares, it joins the sockets of other keepers. */
+static int hold(const struct addrinfo *address, bool shares)
+{
+	const int fd = socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	if (fd < 0 || (!set_option(fd, SO_REUSEPORT, shares) && occupy(fd, address)))
+		return fd;
+	close(fd);
+	return -1;
+}
+
+/* Returns NULL if there is nothing to reserve. The caller calls freeaddrinfo(). */
+static struct addrinfo *parse_line(const char *line)
 {
 	const struct addrinfo hints = {
 		.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV,
@@ -106,42 +127,101 @@ static int reserve(const char *line)
 	};
 	struct addrinfo *address;
 	struct url u;
-	int fd;
 
 	/* The port 0 stands for any free one. */
 	if (sscanf(line, "%255s %5s", u.host, u.port) != 2 || !strcmp(u.port, "0") ||
 	    getaddrinfo(u.host, u.port, &hints, &address))
-		return -1;
-	fd = socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	if (fd >= 0 && !occupy(fd, address)) {
-		close(fd);
-		fd = -1;
+		return NULL;
+	return address;
+}
+
+static size_t count_overlaps(const char *path, const struct addrinfo *address)
+{
+	FILE *list = fopen(path, "re");
+	char line[LINE_MAX_BYTES];
+	size_t count = 0;
+
+	if (!list)
+		return 0;
+	while (fgets(line, sizeof(line), list)) {
+		struct addrinfo *listed = parse_line(line);
+
+		if (listed) {
+			count += addresses_overlap(listed->ai_addr, address->ai_addr);
+			freeaddrinfo(listed);
+		}
 	}
-	freeaddrinfo(address);
+	fclose(list);
+	return count;
+}
+
+/* Reads the stored lists of all groups, this one's included. */
+static bool is_listed_once(const struct addrinfo *address)
+{
+	char *pattern = text_of("%s/../*/addresses", getenv("STATE_DIRECTORY"));
+	size_t i, count = 0;
+	glob_t found;
+
+	if (!glob(pattern, GLOB_NOSORT, NULL, &found))
+		for (i = 0; i < found.gl_pathc; i++)
+			count += count_overlaps(found.gl_pathv[i], address);
+	globfree(&found);
+	free(pattern);
+	return count == 1;
+}
+
+static int hold_alias(const char *line)
+{
+	const bool is_ipv4 = strchr(line, '.');
+	char *text = text_of("%s%s", is_ipv4 ? "::1" : "127.0.0.1", strchrnul(line, ' '));
+	struct addrinfo *alias = parse_line(text);
+	int fd = -1;
+
+	if (alias) {
+		fd = hold(alias, true);
+		freeaddrinfo(alias);
+	}
+	free(text);
 	return fd;
+}
+
+static void reserve(struct reservation *r)
+{
+	struct addrinfo *address = parse_line(r->line);
+
+	if (!address)
+		return;
+	if (r->fd < 0)
+		r->fd = hold(address, false);
+	/* An alias must not keep a server from the address that it is configured for. */
+	if (r->fd < 0 && is_listed_once(address))
+		r->fd = hold(address, true);
+	if (r->alias_fd < 0 &&
+	    (address_is_loopback(address->ai_addr) || address_is_wildcard(address->ai_addr)))
+		r->alias_fd = hold_alias(r->line);
+	freeaddrinfo(address);
 }
 
 static void reserve_missing(struct reservations *all)
 {
-	struct reservation *r;
+	size_t i;
 
-	for (r = all->of; r < all->of + all->count; r++)
-		if (r->fd < 0)
-			r->fd = reserve(r->line);
+	for (i = 0; i < all->count; i++)
+		reserve(&all->of[i]);
 }
 
-/* Takes the socket for @line out of @all. Returns -1 if there is none. */
-static int take_socket(struct reservations *all, const char *line)
+/* Gives @to the sockets that @from has for its line, if any. */
+static void move_sockets(struct reservation *to, struct reservations *from)
 {
 	struct reservation *r;
-	int fd = -1;
 
-	for (r = all->of; fd < 0 && r < all->of + all->count; r++)
-		if (!strcmp(r->line, line)) {
-			fd = r->fd;
-			r->fd = -1;
+	to->fd = to->alias_fd = -1;
+	for (r = from->of; r < from->of + from->count; r++)
+		if (!strcmp(r->line, to->line)) {
+			*to = *r;
+			*r = (struct reservation){ .fd = -1, .alias_fd = -1 };
+			return;
 		}
-	return fd;
 }
 
 /* An address that is in both lists is never free. The others go first, since they may overlap. */
@@ -155,12 +235,15 @@ static void replace_list(struct reservations *all, const char *list)
 		const size_t length = strcspn(list, "\n");
 
 		snprintf(r->line, sizeof(r->line), "%.*s", (int)length, list);
-		r->fd = take_socket(&old, r->line);
+		move_sockets(r, &old);
 		list += length + !!list[length];
 	}
-	for (i = 0; i < old.count; i++)
+	for (i = 0; i < old.count; i++) {
 		if (old.of[i].fd >= 0)
 			close(old.of[i].fd);
+		if (old.of[i].alias_fd >= 0)
+			close(old.of[i].alias_fd);
+	}
 	reserve_missing(all);
 }
 
@@ -204,8 +287,8 @@ static void attend_server(int fd, struct reservations *all, const char *path)
 		    "give both units the same User=");
 		*list = '\0';
 	}
-	replace_list(all, list);
 	store_list(list, path);
+	replace_list(all, list);
 	for (i = 0; i < all->count; i++)
 		answer[i] = all->of[i].fd >= 0;
 	if (send(fd, answer, sizeof(answer), MSG_NOSIGNAL) > 0)

@@ -79,3 +79,16 @@ bool address_is_wildcard(const struct sockaddr *address)
 
 	return IN6_IS_ADDR_V4MAPPED(&a) ? !a.s6_addr32[3] : IN6_IS_ADDR_UNSPECIFIED(&a);
 }
+
+bool addresses_overlap(const struct sockaddr *a, const struct sockaddr *b)
+{
+	const struct in6_addr x = as_ipv6(a), y = as_ipv6(b);
+
+	/* The port has the same place in the addresses of both families. */
+	if (((const struct sockaddr_in *)a)->sin_port != ((const struct sockaddr_in *)b)->sin_port)
+		return false;
+	if (IN6_IS_ADDR_V4MAPPED(&x) && IN6_IS_ADDR_V4MAPPED(&y))
+		return IN6_ARE_ADDR_EQUAL(&x, &y) || !x.s6_addr32[3] || !y.s6_addr32[3];
+	return IN6_ARE_ADDR_EQUAL(&x, &y) || IN6_IS_ADDR_UNSPECIFIED(&x) ||
+	       IN6_IS_ADDR_UNSPECIFIED(&y);
+}

@@ -27,5 +27,7 @@ struct addrinfo *url_resolve(const struct url *u, int flags);
 bool url_is_loopback(const char *text);
 bool address_is_loopback(const struct sockaddr *address);
 bool address_is_wildcard(const struct sockaddr *address);
+/* Would listeners at @a and @b compete for a connection? */
+bool addresses_overlap(const struct sockaddr *a, const struct sockaddr *b);
 
 #endif /* KV_URL_H */
