@@ -354,6 +354,25 @@ def u12_two_groups_may_have_one_port_in_different_families():
         assert is_reserved(a[1].url) and is_reserved(a[1].url, "::1")
 
 
+def u12_reservation_outlasts_a_restart_before_the_unit_is_enabled():
+    need_users()
+    runtime_directory = pathlib.Path("/run/paxos-kv/demo")
+    with Group(1, start=False) as group, Keeper() as keeper:
+        server = group[1]
+        runtime_directory.mkdir(parents=True)
+        try:
+            keeper.serve(server)
+            keeper.link.unlink()
+            server.stop()
+            time.sleep(0.5)
+            keeper.serve(server)
+            keeper.link.touch()
+            server.stop()
+        finally:
+            runtime_directory.rmdir()
+        assert is_reserved(server.url)
+
+
 def u12_server_does_not_depend_on_the_keeper():
     need_users()
     with Group(1, start=False) as group, Keeper() as keeper:
@@ -499,4 +518,5 @@ ktap.run([u10_stranger_gets_only_probes_and_metrics, u10_insecure_admits_a_stran
           u13_list_in_the_file_of_the_authorities_counts,
           u13_server_does_not_start_with_an_unusable_list,
           u12_other_family_of_localhost_is_reserved,
-          u12_two_groups_may_have_one_port_in_different_families])
+          u12_two_groups_may_have_one_port_in_different_families,
+          u12_reservation_outlasts_a_restart_before_the_unit_is_enabled])

@@ -307,6 +307,16 @@ static bool server_is_enabled(const char *group)
 	return enabled;
 }
 
+/* The unit's RuntimeDirectory= outlasts a restart, during which systemd starts no new keeper. */
+static bool server_is_started(const char *group)
+{
+	char *path = text_of("/run/paxos-kv/%s", group);
+	const bool started = !access(path, F_OK);
+
+	free(path);
+	return started;
+}
+
 static const char *required_variable(const char *name)
 {
 	const char *value = getenv(name);
@@ -344,7 +354,7 @@ void ports_keep(const char *group, void (*notify_ready)(void))
 	if (!awaits_first_server)
 		load_list(&all, path);
 	notify_ready();
-	while (awaits_first_server || server_is_enabled(group)) {
+	while (awaits_first_server || server_is_enabled(group) || server_is_started(group)) {
 		int fd = -1;
 
 		if (poll(&listener, 1, CHECK_INTERVAL) > 0)
