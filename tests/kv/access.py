@@ -148,6 +148,20 @@ def u10_members_of_the_group_are_served_without_a_reload():
         refuses(*NOT_ALLOWED, Client(url, MEMBER).call, "Put", key=b"a")
 
 
+def u10_change_of_the_primary_group_needs_no_reload():
+    def set_primary_group(number):
+        output(["sed", "-i", rf"s/^\(member:x:{MEMBER}\):[0-9]*/\1:{number}/", "/etc/passwd"])
+
+    need_users()
+    set_primary_group(CLIENTS)
+    with Group(1) as group:
+        watch = Client(group[1].url, MEMBER).watch(key=b"a")
+        assert watch.next()["created"]
+        set_primary_group(MEMBER)
+        refuses(*NOT_ALLOWED, Client(group[1].url, MEMBER).call, "Put", key=b"a")
+        assert watch.next() is None
+
+
 def u10_client_that_has_closed_is_not_root():
     """The server is paused, so each client has finished when its connection is accepted."""
     def writes(user, way):
@@ -517,6 +531,7 @@ ktap.run([u10_stranger_gets_only_probes_and_metrics, u10_insecure_admits_a_stran
           u13_revoked_certificate_loses_new_open_and_resumed_sessions,
           u13_list_in_the_file_of_the_authorities_counts,
           u13_server_does_not_start_with_an_unusable_list,
+          u10_change_of_the_primary_group_needs_no_reload,
           u12_other_family_of_localhost_is_reserved,
           u12_two_groups_may_have_one_port_in_different_families,
           u12_reservation_outlasts_a_restart_before_the_unit_is_enabled])

@@ -16,7 +16,7 @@
 
 static uid_t *allowed;
 static size_t n_allowed;
-static struct stat group_file;	/* when these were read */
+static struct stat group_file, passwd_file;	/* when these were read */
 
 static void copy_end(const union ip_address *end, uint32_t address[4], uint16_t *port)
 {
@@ -124,6 +124,7 @@ void owners_load(void)
 	allow(0);
 	allow(geteuid());
 	stat("/etc/group", &group_file);
+	stat("/etc/passwd", &passwd_file);
 	group = getgrnam(CLIENTS_GROUP);
 	if (!group)
 		return;
@@ -140,14 +141,19 @@ void owners_load(void)
 	endpwent();
 }
 
-void owners_refresh(void)
+static bool has_changed(const char *path, const struct stat *then)
 {
 	struct stat now;
 
-	if (stat("/etc/group", &now))
-		return;
-	if (now.st_ino != group_file.st_ino || now.st_size != group_file.st_size ||
-	    now.st_ctim.tv_sec != group_file.st_ctim.tv_sec ||
-	    now.st_ctim.tv_nsec != group_file.st_ctim.tv_nsec)
+	if (stat(path, &now))
+		return false;
+	return now.st_ino != then->st_ino || now.st_size != then->st_size ||
+	       now.st_ctim.tv_sec != then->st_ctim.tv_sec ||
+	       now.st_ctim.tv_nsec != then->st_ctim.tv_nsec;
+}
+
+void owners_refresh(void)
+{
+	if (has_changed("/etc/group", &group_file) || has_changed("/etc/passwd", &passwd_file))
 		owners_load();
 }

@@ -16,7 +16,7 @@ bool owners_are_known(int listener);
 bool owner_is_allowed(uid_t owner);
 /* Reads the members of CLIENTS_GROUP. */
 void owners_load(void);
-/* Calls owners_load() if /etc/group has changed. */
+/* Calls owners_load() if /etc/group or /etc/passwd has changed. */
 void owners_refresh(void);
 
 #endif /* KV_OWNER_H */
