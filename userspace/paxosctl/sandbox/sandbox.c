@@ -221,7 +221,7 @@ static int sandbox_show(struct ctl *ctl, int argc, char **argv)
 static const struct command commands[] = {
 	{ "run", sandbox_begin,
 	  "[ run ] [ nodes N ] [ group GROUP ] [ log-size BYTES ]\n"
-	  "                [ trim POLICY ] [ plaintext ] [ unprivileged ]\n"
+	  "                [ trim POLICY ] [ encrypt ] [ plaintext ] [ unprivileged ]\n"
 	  "                -- COMMAND [ ARGUMENT... ]" },
 	{ "show", sandbox_show, "show" },
 	{ "cut", sandbox_cut, "cut NODE" },
