@@ -418,7 +418,7 @@ static void long_datagrams_have_the_length_of_the_probe(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->longest, 1448);
 }
 
-#define SWITCH_MS	(PAXOS_ENCRYPT_GRACE_MS + 4 * PAXOS_HELLO_MS)
+#define SWITCH_MS	(PAXOS_ENCRYPT_GRACE_MS + 5 * PAXOS_HELLO_MS)
 
 /* The node comes back with a release that switches by itself. */
 static void upgrade(struct cluster *c, u8 id, bool able)
@@ -438,7 +438,7 @@ static struct cluster *upgraded_group(struct kunit *test, u64 nodes)
 	for (id = 1; id <= 3; id++)
 		if (nodes & paxos_node_bit(id))
 			cluster_core(c, id)->config.release.features |= PAXOS_FEATURE_WILLING;
-	cluster_pass(c, 3 * PAXOS_HELLO_MS);
+	cluster_pass(c, 4 * PAXOS_HELLO_MS);
 	return c;
 }
 
@@ -516,6 +516,51 @@ static void report_of_a_member_that_has_just_failed_does_not_count(struct kunit 
 	cluster_pass(c, SWITCH_MS);
 	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), 0);
 	KUNIT_EXPECT_EQ(test, survey(c, 1).awaited, 0x2);
+}
+
+static void old_all_ready_of_a_failed_voter_does_not_count(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, 0x3);
+	struct paxos_core *core = cluster_core(c, 1);
+	u32 ms;
+
+	c->node[1]->down = true;
+	core->peer[1].features.release.features |= PAXOS_FEATURE_ALL_READY;
+	cluster_core(c, 3)->config.release.features |= PAXOS_FEATURE_WILLING;
+	core->peer[2].features.release.features |= PAXOS_FEATURE_WILLING | PAXOS_FEATURE_ALL_READY;
+	for (ms = 0; ms < SWITCH_MS; ms += 50) {
+		cluster_pass(c, 50);
+		KUNIT_ASSERT_FALSE(test, survey(c, 1).due);
+	}
+}
+
+/* Node 3 is a learner without the cipher, which only voter 1 knows. */
+static void switch_waits_for_a_learner_that_one_voter_does_not_know(struct kunit *test)
+{
+	struct paxos_event forget = { .type = PAXOS_EVENT_MEMBER_GONE, .member.node = 3 };
+	struct cluster *c = cluster_new(test, 3);
+	u8 id;
+
+	c->cipher = cluster_cipher(test);
+	for (id = 1; id <= 3; id++) {
+		KUNIT_ASSERT_EQ(test, cluster_rekey(c, id, 9, true), 0);
+		cluster_core(c, id)->config.release.features =
+			PAXOS_FEATURE_WILLING | (id == 3 ? 0 : PAXOS_FEATURE_ENCRYPT);
+		cluster_add_members(c, id, 1);
+	}
+	cluster_do(c, 2, &forget);
+	KUNIT_ASSERT_EQ(test, cluster_core(c, 2)->members, 0x1);
+	cluster_pass(c, 1100);
+	KUNIT_ASSERT_EQ(test, cluster_init(c, 1), 0);
+	pass_without_difference(c, 2 * SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), 0);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->overhead, 0);
+	KUNIT_EXPECT_EQ(test, survey(c, 2).awaited, 0x1);
+	KUNIT_EXPECT_EQ(test, survey(c, 1).awaited, 0x4);
+
+	cluster_core(c, 3)->config.release.features |= PAXOS_FEATURE_ENCRYPT;
+	pass_without_difference(c, 2 * SWITCH_MS);
+	KUNIT_EXPECT_EQ(test, nodes_with_the_setting(c), ALL);
 }
 
 static void opt_out_of_one_node_stops_the_switch(struct kunit *test)
@@ -617,6 +662,8 @@ static struct kunit_case cipher_cases[] = {
 	KUNIT_CASE(switch_encrypts_before_it_sets_and_loses_no_datagram),
 	KUNIT_CASE(switch_waits_for_the_cipher),
 	KUNIT_CASE(report_of_a_member_that_has_just_failed_does_not_count),
+	KUNIT_CASE(old_all_ready_of_a_failed_voter_does_not_count),
+	KUNIT_CASE(switch_waits_for_a_learner_that_one_voter_does_not_know),
 	KUNIT_CASE(opt_out_of_one_node_stops_the_switch),
 	KUNIT_CASE(opt_out_after_the_switch_is_a_difference),
 	KUNIT_CASE(begun_switch_ends_although_hosts_fail),

@@ -8,8 +8,9 @@
  *
  * A node that has neither the setting nor opted out is undecided. It switches in three steps:
  *
- * - When all members are up and have announced that they are ready, it encrypts what it sends. An
- *   announcement may be old, so it asks them again.
+ * - When all members are up and have announced that they are ready, it encrypts what it sends.
+ *   Each host has its own list of learners, so each voter must also announce that all its members
+ *   are ready. An announcement may be old, so the node asks again.
  * - When all have answered, the switch is due. The service stores the setting and sets it.
  * - If no program has done so after PAXOS_ENCRYPT_GRACE_MS, the node takes the setting itself.
  *
@@ -24,6 +25,13 @@
 static bool is_ready(const struct paxos_release *release)
 {
 	return (release->features & READY) == READY;
+}
+
+/* A learner does not count, because it never hears from a voter that does not know it. */
+static bool waits_for_others(const struct paxos_peer *peer)
+{
+	return peer->role == PAXOS_ROLE_VOTER &&
+	       !(peer->features.release.features & PAXOS_FEATURE_ALL_READY);
 }
 
 static bool is_undecided(const struct paxos_core *core)
@@ -53,11 +61,13 @@ static void ask_again(struct paxos_core *core, u64 nodes, u32 delay)
  * struct votes - what the members have said about the automatic switch; bit node - 1 for each
  * @asked: they owe an answer
  * @awaited: they, or this node, are silent or not ready
+ * @waiting: they have not announced that all their own members are ready
  * @switched: they have the setting, and a release that switches by itself
  */
 struct votes {
 	u64 asked;
 	u64 awaited;
+	u64 waiting;
 	u64 switched;
 };
 
@@ -79,8 +89,16 @@ static struct votes count_votes(const struct paxos_core *core)
 			v.awaited |= bit;
 		if (ready && peer->encrypts)
 			v.switched |= bit;
+		if (waits_for_others(peer))
+			v.waiting |= bit;
 	}
 	return v;
+}
+
+/* Get the feature bits that depend on the members. */
+u64 paxos_encryption_features(const struct paxos_core *core)
+{
+	return count_votes(core).awaited ? 0 : PAXOS_FEATURE_ALL_READY;
 }
 
 /* Until a node has an identity, the operator may still be adding its members. */
@@ -88,7 +106,7 @@ static bool is_agreed(const struct paxos_core *core, const struct votes *v)
 {
 	if (!may_switch(core) || !is_ready(&core->config.release))
 		return false;
-	return v->switched || (!v->awaited && paxos_core_has_identity(core));
+	return v->switched || (!v->awaited && !v->waiting && paxos_core_has_identity(core));
 }
 
 static bool is_due(const struct paxos_core *core, const struct votes *v)
@@ -133,10 +151,12 @@ static bool will_converge(const struct paxos_core *core, const struct paxos_peer
 void paxos_encryption_survey(const struct paxos_core *core, struct paxos_encryption *e)
 {
 	const struct votes v = count_votes(core);
+	/* A member that is not ready keeps all voters waiting, so name only that member. */
+	const u64 awaited = v.awaited ? : v.waiting;
 	u64 members;
 
 	*e = (struct paxos_encryption){
-		.awaited = may_switch(core) && !is_agreed(core, &v) ? v.awaited : 0,
+		.awaited = may_switch(core) && !is_agreed(core, &v) ? awaited : 0,
 		.undecided = is_undecided(core),
 		.due = is_due(core, &v),
 	};
@@ -255,6 +275,12 @@ static bool needs_new_report(const struct paxos_core *core, const struct paxos_p
 	return may_switch(core) && is_ready(&core->config.release) && !ready;
 }
 
+/* Is all that the switch lacks a voter's word for its own members? No HELLO tells that either. */
+static bool awaits_only_voters(const struct paxos_core *core)
+{
+	return may_switch(core) && !count_votes(core).awaited;
+}
+
 /*
  * Called for each HELLO, before it is answered. Unless @is_new, it may be a replay. But the member
  * can prove itself only by answering an encrypted question, so such a HELLO may begin encryption.
@@ -269,6 +295,8 @@ void paxos_encryption_hello(struct paxos_core *core, const struct paxos_header *
 	if (is_new && needs_new_report(core, peer, encrypts))
 		ask_again(core, paxos_node_bit(header->sender),
 			  peer->encrypts == encrypts ? PAXOS_HELLO_MS / 2 : 0);
+	else if (is_new && waits_for_others(peer) && awaits_only_voters(core))
+		ask_again(core, paxos_node_bit(header->sender), 0);
 	if (is_new)
 		peer->encrypts = encrypts;
 	if (encrypts && (is_new || may_be_new(core, peer, header))) {

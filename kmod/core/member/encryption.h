@@ -26,6 +26,7 @@ struct paxos_encryption {
 	bool due;
 };
 
+u64 paxos_encryption_features(const struct paxos_core *core);
 void paxos_encryption_survey(const struct paxos_core *core, struct paxos_encryption *e);
 void paxos_encryption_set(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob);
 void paxos_encryption_update(struct paxos_core *core, struct paxos_outbox *ob);

@@ -4,6 +4,7 @@
  * restarted, because the member may have gone back to an earlier release.
  */
 
+#include "encryption.h"
 #include "features.h"
 #include "replica/supply.h"
 
@@ -15,6 +16,7 @@ static struct paxos_out *send_features(struct paxos_core *core, u8 to, u64 nonce
 	if (out) {
 		out->msg.features.nonce = nonce;
 		out->msg.features.release = core->config.release;
+		out->msg.features.release.features |= paxos_encryption_features(core);
 	}
 	return out;
 }

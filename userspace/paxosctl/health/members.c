@@ -62,7 +62,8 @@ static void check_voter(struct look *s, const struct paxosnl_member *member)
 static void found_awaited(struct health *h, const struct paxosnl_member *member)
 {
 	const char *release = paxosnl_member_version(h->st.nl);
-	const char *why = "the operator has turned encryption off at";
+	const char *why =
+		"a further member is awaited, or the operator has turned encryption off at";
 
 	if (member_is_silent(member) || !release)
 		why = "no report has come from";
