@@ -45,9 +45,7 @@ static int restore_take_hosts(struct restore *r, const char *path)
 		s->spec.key = hosts.spec.key;
 		s->spec.group.auth = hosts.spec.group.auth;
 		s->spec.group.key = hosts.spec.group.key ? s->spec.key.bytes : NULL;
-		/* "encrypt" is that file's default, and does not undo the backup's opt-out. */
-		if (path_is_plaintext(&hosts.spec.path))
-			restore_keep_encrypt(r, &hosts);
+		restore_keep_encrypt(r, &hosts);
 	}
 	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
 		s->member[i] = hosts.member[i];
@@ -176,7 +174,9 @@ static int restore_check_stored(struct restore *r, bool *stopped)
 	if (own.spec.group.id != r->b.group.spec.group.id)
 		return restore_refuse_own(r);
 	probe_list(r, &own);
-	restore_keep_encrypt(r, &own);
+	/* A leftover opt-out may be older than the backup. */
+	if (own.spec.path.encrypt)
+		restore_keep_encrypt(r, &own);
 	rc = cluster_find(r->ctl, r->name, &group, &runs);
 	if (rc)
 		return rc;
@@ -244,6 +244,15 @@ static int restore_journal(struct restore *r, bool replaces)
 	return rc;
 }
 
+static void restore_note_opt_out(const struct restore *r)
+{
+	const struct group_spec *spec = &r->b.group.spec;
+
+	if (!r->chosen && spec->group.auth == PAXOS_AUTH_KEY && path_is_plaintext(&spec->path))
+		note(r->ctl, "the backup has \"plaintext\", so the traffic is not encrypted: to change that, run \"paxosctl group set %s encrypt on\" on each host",
+		     r->name);
+}
+
 /* All up to the start of the node. The service must not start an old configuration meanwhile. */
 static int restore_prepare(struct restore *r)
 {
@@ -261,6 +270,7 @@ static int restore_prepare(struct restore *r)
 		rc = probe_run(r) ? : restore_journal(r, stopped) ? :
 		     stored_choose_node(s, r->node, r->journal);
 	if (!rc && !r->repeated) {
+		restore_note_opt_out(r);
 		restore_bind(r, &s->spec);
 		rc = stored_write(s);
 	}
