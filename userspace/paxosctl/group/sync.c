@@ -17,11 +17,13 @@ int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
 {
 	struct stored *list;
 	int rc = stored_read_list(path, &list, "the file is invalid");
-	const struct stored *w = stored_find(list, name);
+	struct stored *w = stored_find(list, name);
 
 	snprintf(differs, DIFFERS_MAX, "group add");
-	if (!rc && w)
+	if (!rc && w) {
+		encrypt_if_marked(&w->spec);
 		rc = group_compare(nl, &w->spec, w->member, differs);
+	}
 	stored_free_list(list);
 	return rc;
 }
@@ -157,6 +159,7 @@ static int sync_group(struct ctl *ctl, struct stored *w, bool keep)
 	struct paxosnl_group *want = &w->spec.group, have;
 	int rc = EXIT_DONE;
 
+	encrypt_if_marked(&w->spec);
 	if (paxosnl_group_get(ctl->nl, want->name, &have) == -ENOENT) {
 		/*
 		 * Leave the voters alone, because they may have changed after the file was written.
