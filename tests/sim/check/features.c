@@ -18,7 +18,9 @@ static void state(struct sim *sim, struct sim_node *node)
 		const struct sim_node *member = &sim->node[i];
 		struct paxos_header header;
 
-		if (!features || !member->up || features == member->core.config.release.features)
+		/* The upper half names the start. The bits for encryption change during a start. */
+		if (!features || !member->up ||
+		    features >> 32 == member->core.config.release.features >> 32)
 			continue;
 		paxos_core_header(&member->core, &header);
 		if (paxos_peer_is_proved(peer, &header) &&
