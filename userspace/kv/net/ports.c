@@ -215,7 +215,8 @@ static void move_sockets(struct reservation *to, struct reservations *from)
 {
 	struct reservation *r;
 
-	to->fd = to->alias_fd = -1;
+	to->fd = -1;
+	to->alias_fd = -1;
 	for (r = from->of; r < from->of + from->count; r++)
 		if (!strcmp(r->line, to->line)) {
 			*to = *r;

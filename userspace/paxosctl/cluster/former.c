@@ -46,7 +46,7 @@ static void formers_read(const struct stored *s, struct formers *f)
 
 void former_record(const struct stored *s, uint32_t node, const struct paxosnl_address *address)
 {
-	char text[PAXOS_NODE_MAX * (sizeof("4294967295 64 \n") + ADDRESS_MAX)], one[ADDRESS_MAX];
+	char text[PAXOS_NODE_MAX * (sizeof("4294967295 64 ") + ADDRESS_MAX)], one[ADDRESS_MAX];
 	const char *name = s->spec.name;
 	struct formers f;
 	size_t used = 0;

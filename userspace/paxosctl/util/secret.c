@@ -7,7 +7,7 @@
 #include "paxosctl.h"
 #include "secret.h"
 
-#define OTHERS_ACCESS	(S_IRGRP | S_IWGRP | S_IROTH | S_IWOTH)
+#define OTHERS_ACCESS	0066	/* reading or writing by anyone but the owner */
 
 /* Nobody can open a file without a name, such as a shell's here-document. */
 static bool mode_exposes(const struct stat *file)
@@ -50,7 +50,7 @@ int secret_protect(int fd, const char *name)
 	if (fstat(fd, &file) || !mode_exposes(&file))
 		return EXIT_DONE;
 	/* A file system without modes, such as FAT, may ignore the change and report success. */
-	if (!fchmod(fd, file.st_mode & S_IRWXU) && !fstat(fd, &file) && !mode_exposes(&file))
+	if (!fchmod(fd, file.st_mode & 0700) && !fstat(fd, &file) && !mode_exposes(&file))
 		return EXIT_DONE;
 	return fail("other users could read \"%s\", because its mode cannot be changed: use another file or file system, or mount that with \"umask=077\"",
 		    name);
