@@ -14,7 +14,7 @@
  * - When all have answered, the switch is due. The service stores the setting and sets it.
  * - If no program has done so after PAXOS_ENCRYPT_GRACE_MS, the node takes the setting itself.
  *
- * The switch is also due once any member has made it, whoever has failed since.
+ * The switch is also due once any member has made it, even if members have failed since.
  */
 
 #include "encryption.h"

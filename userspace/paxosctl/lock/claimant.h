@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What the commands for locks and elections share. */
+/* The state that the commands for locks and elections share. */
 #ifndef PAXOSCTL_CLAIMANT_H
 #define PAXOSCTL_CLAIMANT_H
 

@@ -2,10 +2,10 @@
 /*
  * Many servers take a second SIGINT or SIGTERM as the order to abort. So the guard must not pass a
  * signal on to a process that got it from the sender. A signal does not say to whom else it was
- * sent, but two processes that nobody addresses by name show that: the witness is in the tool's
- * process group, and the guard is outside of it. Both also match a sender that selects processes by
- * their executable, like killall, and that does not reach the job. So only a supervisor, which is
- * an ancestor of the tool, is trusted to have signalled all processes.
+ * sent, but two processes with names of their own show that: the witness is in the tool's process
+ * group, and the guard is outside of it. A sender that selects processes by their executable, like
+ * killall, also reaches both, but not the job. So only a supervisor, which is an ancestor of the
+ * tool, is trusted to have signalled all processes.
  */
 #include "forward.h"
 

@@ -9,7 +9,7 @@
 
 #define OTHERS_ACCESS	0066	/* reading or writing by anyone but the owner */
 
-/* Nobody can open a file without a name, such as a shell's here-document. */
+/* Other users cannot open a file without a name, such as a shell's here-document. */
 static bool mode_exposes(const struct stat *file)
 {
 	return S_ISREG(file->st_mode) && file->st_nlink && file->st_mode & OTHERS_ACCESS;

@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-/* What becomes of a file that other users can read. */
+/* The treatment of a file that other users can read. */
 enum exposure {
 	EXPOSURE_REFUSED,
 	EXPOSURE_FORCIBLE,	/* refused, and the error says that "force" accepts it */
