@@ -304,8 +304,10 @@ static int follow_read(struct follow *follow)
 			return follow_refuse_file(follow);
 		if (follow->multiline)
 			return fail("the value at instance %" PRIu64
-				    " has a line break, so it would look like several values: run the command with -j, which prints any value on one line; add \"count 1\" to pass only this value",
-				    follow->multiline);
+				    " has a line break, so it would look like several values: run the command with -j, which prints each value in base64%s",
+				    follow->multiline,
+				    *follow->file.path ?
+				    "; with \"count 1\", that run passes only this value" : "");
 		again = follow->lost || follow->trimmed;
 		if (again) {
 			rc = follow->lost ? follow_lost(follow) : follow_trimmed(follow);
