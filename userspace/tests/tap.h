@@ -26,6 +26,7 @@ static char tap_note[160];	/* printed with a failed check: the case or step */
 		}							\
 	} while (0)
 
+/* Each result is flushed, so that the runner of mutants can stop at the first failure. */
 #define run(test)							\
 	do {								\
 		int tap_rc = setjmp(tap_out);				\
@@ -37,6 +38,7 @@ static char tap_note[160];	/* printed with a failed check: the case or step */
 		tap_failed += tap_rc;					\
 		printf("%sok %d - " #test "\n", tap_rc ? "not " : "",	\
 		       ++tap_count);					\
+		fflush(stdout);						\
 	} while (0)
 
 /*
