@@ -86,10 +86,7 @@ int group_resume(struct ctl *ctl, struct stored *s);
 
 /* encrypt.c */
 
-struct store;
-
 void encrypt_by_default(struct group_spec *spec);
-void encrypt_mark(const struct store *st);
 void encrypt_if_marked(struct group_spec *spec);
 [[nodiscard]] int encrypt_settle(struct ctl *ctl, const char *name);
 int encrypt_change(struct ctl *ctl, const char *name, bool on, bool force);

@@ -5,13 +5,11 @@
  * kmod/core/member/encryption.c decides when an undecided node switches.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "helper/run.h"
 #include "netlink/nl.h"
-#include "snapshot/snapshot.h"
 #include "stored.h"
 
 #define ASK_MS	2500	/* in which a member gets the question for its features twice */
@@ -166,44 +164,10 @@ int encrypt_settle(struct ctl *ctl, const char *name)
 	return rc;
 }
 
-static const char *marker_path(const char *name, uint32_t node, char path[PATH_MAX])
-{
-	snprintf(path, PATH_MAX, "%s/%s.node%u/encrypted", store_root(), name, node);
-	return path;
-}
-
-/*
- * No program rewrites the file of the unit paxos@, so the snapshot process records the switch in
- * the node's directory. It calls this once a round, which also retries after an error.
- */
-void encrypt_mark(const struct store *st)
-{
-	struct paxosnl_group group;
-	char path[PATH_MAX];
-	int fd;
-
-	snprintf(path, sizeof(path), "%s/%s.conf", stored_root(), st->name);
-	if (access(path, F_OK) || paxosnl_group_get(st->nl, st->name, &group))
-		return;
-	marker_path(st->name, group.node, path);
-	if (path_is_plaintext(&st->nl->path))
-		unlink(path);
-	if (!st->nl->path.encrypt && !st->nl->encrypt_due)
-		return;
-	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
-	if (fd < 0)
-		return;
-	if (fsync(fd) || store_sync(st->dir))
-		unlink(path);
-	close(fd);
-}
-
 /* A file with neither word gets "encrypt" if its node has switched. */
 void encrypt_if_marked(struct group_spec *spec)
 {
-	char path[PATH_MAX];
-
-	if (!access(marker_path(spec->name, spec->group.node, path), F_OK))
+	if (marker_exists(spec->name, spec->group.node))
 		encrypt_by_default(spec);
 }
 

@@ -29,21 +29,6 @@ static struct {
 	int error;	/* why the lock's file could not be made, or 0 */
 } held;
 
-/* The kernel and the files keep paths below this directory, so it must be absolute. */
-const char *stored_root(void)
-{
-	static char absolute[PATH_MAX];
-	const char *root = sandbox_root() ? : getenv("PAXOS_CONFIG_DIR");
-	char here[PATH_MAX / 2];
-
-	if (!root || !*root)
-		return "/etc/paxos";
-	if (*root == '/' || !getcwd(here, sizeof(here)))
-		return root;
-	snprintf(absolute, sizeof(absolute), "%s/%s", here, root);
-	return absolute;
-}
-
 /* With an empty @name and @suffix, this is the directory. A path that is too long becomes empty. */
 const char *stored_path(const char *name, const char *suffix, char path[PATH_MAX])
 {

@@ -8,6 +8,7 @@
 #define PAXOSCTL_STORED_H
 
 #include "config.h"
+#include "util/config_root.h"
 
 #define STORED_CONF	".conf"
 #define STORED_LEAVING	".leaving"	/* the configuration, during "cluster leave" */
@@ -56,7 +57,6 @@ void stored_free_list(struct stored *list);
 
 /* stored.c */
 
-const char *stored_root(void);
 const char *stored_path(const char *name, const char *suffix, char path[PATH_MAX]);
 bool stored_has(const char *name, const char *suffix);
 bool stored_exists(const char *name);

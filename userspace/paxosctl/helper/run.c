@@ -18,7 +18,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "config/config.h"
 #include "helper.h"
 #include "netlink/nl.h"
 #include "netlink/watch.h"
@@ -99,7 +98,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 				return fail("the process that serves the members has ended");
 			helper_expire(h);
 			helper_scrub(h);
-			encrypt_mark(&h->st);
+			marker_update(&h->st);
 			round_at = now_ms() + ROUND;
 		}
 		if (g->has_identity)
