@@ -26,7 +26,10 @@ def function_facts(function):
     parameters = inspect.signature(function).parameters.values()
     yield f'requires {[each.name for each in parameters if is_required(each)]}'
     for place, each in enumerate(parameters):
-        if each.kind != each.KEYWORD_ONLY:
+        if each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
+            # Callers cannot name such a parameter.
+            yield f'takes any {each.kind.description} arguments'
+        elif each.kind != each.KEYWORD_ONLY:
             yield f'takes {each.name} at place {place}'
         if each.kind in (each.KEYWORD_ONLY, each.POSITIONAL_OR_KEYWORD):
             yield f'takes the keyword {each.name}'
