@@ -424,6 +424,9 @@ def two_hosts_rebuild_one_after_the_other():
         assert second.call("Range", key=name(1))["kvs"][0]["value"] == bytes(100)
         for server in first, second:
             gates[server].unlink()
+            server.await_metric("store_repaired", 1)
+        # A scrub succeeds only when the other server can be compared again.
+        for server in first, second:
             is_repaired(server, wanted)
 
 
