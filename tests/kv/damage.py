@@ -448,6 +448,8 @@ def without_a_good_copy_all_keep_their_files_and_answer_what_they_can():
         overwrite(group[3], name(200))
         wait_for(group[1].works)
         for server in group[2], group[3]:
+            server.await_metric("store_repaired", 1)
+        for server in group[2], group[3]:
             is_repaired(server, group[1].contents())
         assert not group[1].old_files()
 
