@@ -104,6 +104,14 @@ def is_repaired(server, wanted):
     assert server.scrub()
 
 
+def are_repaired(servers, wanted):
+    """A scrub succeeds only when all other servers can be compared again."""
+    for server in servers:
+        server.await_metric("store_repaired", 1)
+    for server in servers:
+        is_repaired(server, wanted)
+
+
 def forget_repairs(server):
     for path in server.old_files():
         path.unlink()
@@ -425,9 +433,7 @@ def two_hosts_rebuild_one_after_the_other():
         for server in first, second:
             gates[server].unlink()
             server.await_metric("store_repaired", 1)
-        # A scrub succeeds only when the other server can be compared again.
-        for server in first, second:
-            is_repaired(server, wanted)
+        are_repaired([first, second], wanted)
 
 
 def without_a_good_copy_all_keep_their_files_and_answer_what_they_can():
@@ -447,10 +453,7 @@ def without_a_good_copy_all_keep_their_files_and_answer_what_they_can():
         assert [server.inodes() for server in group.servers] == inodes
         overwrite(group[3], name(200))
         wait_for(group[1].works)
-        for server in group[2], group[3]:
-            server.await_metric("store_repaired", 1)
-        for server in group[2], group[3]:
-            is_repaired(server, group[1].contents())
+        are_repaired([group[2], group[3]], group[1].contents())
         assert not group[1].old_files()
 
 
@@ -466,8 +469,7 @@ def without_a_good_copy_nothing_is_trimmed():
         refuses((4, 8, 14), None, wait_for, write)
         assert all(row["trim"] <= last for row in group.nodes()), (last, group.nodes())
         patch_store(group[3], undoings[2])
-        for server in group[1], group[2]:
-            is_repaired(server, wanted)
+        are_repaired([group[1], group[2]], wanted)
         group.trim(1, 2, 3)
 
 
@@ -506,8 +508,7 @@ def start_on_a_damaged_file_waits_for_a_good_copy():
         assert all(server.call("Range", key=name(1))["kvs"] for server in (group[1], group[2]))
         overwrite(group[1], name(200))
         wait_for(group[1].works)
-        for server in group[2], group[3]:
-            is_repaired(server, group[1].contents())
+        are_repaired([group[2], group[3]], group[1].contents())
 
 
 # Damage below the page cache.
