@@ -663,6 +663,27 @@ static void trimmed_pages_do_not_count_as_used(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, told, node->pool.used);
 }
 
+/* The first trim ends inside a page, and releases the values there at once. */
+static void second_trim_does_not_count_as_used(struct kunit *test)
+{
+	static const u64 first_trims[] = { 1, 10, PAXOS_SLOTS_PER_PAGE - 1 };
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(first_trims); i++) {
+		struct cluster_node *node = cluster_voter(test, 1, 3);
+		u64 told;
+
+		decide(node, 4000);
+		trim(node, first_trims[i], true);
+		trim(node, 3200, true);
+		told = paxos_reap_used(&node->core.log);
+		while (paxos_log_is_trimmed(&node->core.log))
+			cluster_tick(node, node->core.now + 1);
+		KUNIT_EXPECT_GE(test, told, node->pool.used);
+		KUNIT_EXPECT_LT(test, told, node->pool.used + node->pool.used / 20);
+	}
+}
+
 static void long_values_count_as_used_beside_short_trimmed_ones(struct kunit *test)
 {
 	struct cluster_node *node = new_trimmed_node(test);
@@ -788,6 +809,7 @@ static struct kunit_case step_cases[] = {
 	KUNIT_CASE(tick_frees_one_page_unless_idle_or_nearly_full),
 	KUNIT_CASE(full_pool_gets_its_reserve_from_trimmed_pages),
 	KUNIT_CASE(trimmed_pages_do_not_count_as_used),
+	KUNIT_CASE(second_trim_does_not_count_as_used),
 	KUNIT_CASE(long_values_count_as_used_beside_short_trimmed_ones),
 	KUNIT_CASE(released_value_is_reclaimed_by_the_next_step),
 	KUNIT_CASE(random_messages_never_lower_the_prefix),

@@ -45,19 +45,32 @@ noinline void paxos_reap_step(struct paxos_log *log, bool ticks)
 	}
 }
 
+/* Count the first slots of a page whose values an earlier trim has released. */
+static unsigned int count_released(const struct paxos_log *log, u64 page)
+{
+	const struct paxos_slot *slot = *paxos_log_page_entry(log, page);
+	unsigned int i = 0;
+
+	while (slot && i < PAXOS_SLOTS_PER_PAGE && !slot[i].chosen)
+		i++;
+	return i;
+}
+
 /* Get the mean bytes of some instances in a page, with their slots. */
 static u64 sample_page(const struct paxos_log *log, u64 page)
 {
 	const struct paxos_slot *slot = *paxos_log_page_entry(log, page);
+	const unsigned int first = count_released(log, page);
+	const unsigned int end = min(first + SAMPLES, PAXOS_SLOTS_PER_PAGE);
 	u64 bytes = 0;
 	unsigned int i;
 
-	if (!slot)
+	if (!slot || first == end)
 		return 0;
-	for (i = 0; i < SAMPLES; i++)
+	for (i = first; i < end; i++)
 		if (slot[i].chosen)
 			bytes += paxos_value_memory(slot[i].chosen);
-	return bytes / SAMPLES + PAXOS_CHUNK_PAGE_SIZE / PAXOS_SLOTS_PER_PAGE;
+	return div_u64(bytes, end - first) + PAXOS_CHUNK_PAGE_SIZE / PAXOS_SLOTS_PER_PAGE;
 }
 
 /*
@@ -68,7 +81,8 @@ static u64 sample_page(const struct paxos_log *log, u64 page)
 noinline u64 paxos_reap_pending(const struct paxos_log *log)
 {
 	const u64 end = min(log->head, log->trim / PAXOS_SLOTS_PER_PAGE);
-	const u64 trimmed = (end - min(end, log->tail)) * PAXOS_SLOTS_PER_PAGE;
+	const u64 slots = (end - min(end, log->tail)) * PAXOS_SLOTS_PER_PAGE;
+	const u64 trimmed = slots ? slots - count_released(log, log->tail) : 0;
 	const u64 all = trimmed + log->top - log->trim;
 	u64 oldest, newest, mean;
 
