@@ -40,7 +40,7 @@ plug() {
 	printf 'link set p%s master br0\n' "$@" | ip -n br -batch -
 }
 
-# found_trio DELAY: start a new group on the hosts 1 to 3, and set the roles
+# found_trio DELAY [OPTION...]: start a new group on the hosts 1 to 3, and set the roles
 found_trio() {
 	local i
 
@@ -48,7 +48,7 @@ found_trio() {
 	rm -rf "$work"/{etc.*,disk/*/*,hosts,fourth}
 	plug 1 2 3
 	netem "${nodes[*]}" delay "$1" limit 100000
-	paxosctl cluster create "$group" 10.0.0.{1..3} file "$work/hosts"
+	paxosctl cluster create "$group" 10.0.0.{1..3} file "$work/hosts" "${@:2}"
 	for i in 1 2 3; do
 		ctl "$i" cluster join "$work/hosts"
 		serve "$i"
