@@ -34,7 +34,7 @@ journal := journal.c program.c $(core) $(port)
 proposer := proposer.c program.c $(LIB)/logic/proposer.c $(LIB)/logic/rule.c
 netlink := netlink.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c)
 args := args.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c) \
-	$(filter-out %/stop.c %/guard.c %/program.c %/http.c %/service/service.c \
+	$(filter-out %/stop.c %/guard.c %/lock/job.c %/program.c %/http.c %/service/service.c \
 		$(CTL)/cluster/% $(CTL)/backup/% $(CTL)/sandbox/%, \
 		$(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
 	$(CORE)/types/digest.c $(CORE)/types/quorum.c $(CORE)/journal/ring.c
@@ -45,7 +45,7 @@ socket := socket.c scratch.c $(O)/tool.a
 # These three share the unchanged library and the lower parts of the tool.
 tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup/file.c \
 	$(wildcard $(CTL)/trim/*.c $(CTL)/peer/*.c $(CTL)/policy/*.c) \
-	$(addprefix $(CTL)/,service/answer.c service/transfer.c group/lead_move.c) \
+	$(addprefix $(CTL)/,service/answer.c service/transfer.c group/lead_move.c helper/marker.c) \
 	$(addprefix $(CORE)/,types/digest.c types/quorum.c journal/ring.c)
 
 KV := $(top)/userspace/kv

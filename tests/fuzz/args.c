@@ -8,13 +8,15 @@
 #include <getopt.h>
 #include <poll.h>
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "cluster/cluster.h"
 #include "fuzz.h"
 #include "kernel.h"
-#include "lock/lock.h"
+#include "lock/guard.h"
+#include "lock/job.h"
 #include "metrics/metrics.h"
 #include "service/service.h"
 
@@ -68,26 +70,25 @@ bool stop_unread(const struct ctl *ctl)
 	return false;
 }
 
-/* These functions replace guard.c, which would execute words of the input as a command. */
-int guard_check(void)
+/*
+ * These functions replace guard.c and job.c, which would execute words of the input as a command,
+ * and kill processes. "lock run" ends after its arguments, because it would then wait for signals.
+ */
+int job_check(void)
 {
-	return EXIT_DONE;
+	return fail("cannot watch a command");
 }
 
-int guard_start(struct guard *g, char **argv, uint64_t until, uint32_t ttl)
+void job_kill(void (*refused)(pid_t pid, void *data), void *data)
 {
-	(void)g, (void)argv, (void)until, (void)ttl;
-	return fail("cannot start the command");
+	(void)refused, (void)data;
+	abort();
 }
 
-void guard_tell(struct guard *g, uint64_t until, bool terminate)
+void guard_run(int fd, const struct guard_task *task)
 {
-	(void)g, (void)until, (void)terminate;
-}
-
-int guard_finish(struct guard *g)
-{
-	return g->fd;
+	(void)fd, (void)task;
+	abort();
 }
 
 /* These functions replace program.c, which would run modprobe and systemctl. */
