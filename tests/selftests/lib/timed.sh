@@ -7,11 +7,11 @@
 # shellcheck disable=SC2034,SC2154	# lib.sh and the tests share their variables
 . "$(dirname "${BASH_SOURCE[0]}")/joined.sh"
 
-# begin DELAY [LOSS]: found a group on such links, and set $leader and $follower. The links have
-# their delay from the start, because a flow remembers an earlier round trip.
+# begin DELAY [LOSS [OPTION]]: found a group on such links, and set $leader and $follower. The links
+# have their delay from the start, because a flow remembers an earlier round trip.
 begin() {
 	netem "1 2 3" delay "$1"
-	found "1 2 3"
+	found "1 2 3" "${@:3}"
 	wait_for 30 one_leader 1 2 3
 	follower=$((leader % 3 + 1))
 	netem "1 2 3" delay "$1" loss "${2:-0%}"
