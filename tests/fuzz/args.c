@@ -81,13 +81,15 @@ int job_check(void)
 
 void job_kill(void (*refused)(pid_t pid, void *data), void *data)
 {
-	(void)refused, (void)data;
+	(void)refused;
+	(void)data;
 	abort();
 }
 
 void guard_run(int fd, const struct guard_task *task)
 {
-	(void)fd, (void)task;
+	(void)fd;
+	(void)task;
 	abort();
 }
 
