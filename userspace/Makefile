@@ -66,15 +66,27 @@ warnings := -Wall -Wextra -Wconversion -Wmissing-prototypes \
 	    -Wstrict-prototypes -Wno-missing-field-initializers $(werror)
 sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all \
 	      -fno-omit-frame-pointer
+# Those of the flags that the compiler takes without a warning, beside the user's own.
+supported = $(foreach flag,$(1),$(shell $(CC) -Werror $(flag) $(CPPFLAGS) $(CFLAGS) -fsyntax-only \
+	-include string.h -x c /dev/null 2>/dev/null && echo $(flag)))
 # Since GCC 15, { 0 } clears only the first member of a union. protobuf-c's generated code expects
 # that it clears all of them, and would free an uninitialized pointer.
-zero_unions := $(shell $(CC) -fzero-init-padding-bits=unions -fsyntax-only -x c /dev/null \
-	2>/dev/null && echo -fzero-init-padding-bits=unions)
-# gnu2x is C23, under the name that GCC before 14 knows too.
-flags_with = -std=gnu2x $(zero_unions) -D_GNU_SOURCE $(1) $(CPPFLAGS) $(CFLAGS) \
+zero_unions := $(call supported,-fzero-init-padding-bits=unions)
+# -fhardened came with GCC 14. It yields to -fPIC and to the user's flags, which needs no warning.
+hardening := $(if $(call supported,-Wno-error=hardened),-fhardened -Wno-hardened, \
+	-fPIE $(call supported,-fstack-protector-strong -fstack-clash-protection \
+		-fcf-protection -ftrivial-auto-var-init=zero) \
+	$(firstword $(call supported,-D_FORTIFY_SOURCE=3 -D_FORTIFY_SOURCE=2)))
+# gnu2x is C23, under the name that GCC before 14 knows too. Hardening would hide bugs from the
+# sanitizers.
+flags_with = -std=gnu2x $(zero_unions) $(if $(SANITIZE),,$(hardening)) -D_GNU_SOURCE $(1) \
+	 $(CPPFLAGS) $(CFLAGS) \
 	 $(if $(SANITIZE),$(sanitizers)) -MMD -MP \
 	 -I$(here)lib -I$(top)/uapi
 flags := $(call flags_with,$(warnings))
+# -fhardened would leave out all of its linker flags beside -shared or a packager's "-z relro".
+link = $(CC) $(filter-out -fhardened -Wno-hardened -M%,$(flags)) \
+	$(if $(SANITIZE),,-fPIE -pie -z relro -z now) $(LDFLAGS)
 # For the code of others. A filter would also drop a -Wall of CFLAGS, which its other flags need.
 foreign_flags := $(call flags_with,)
 lib_cflags := $(shell $(PKG_CONFIG) --cflags libmnl libsodium)
@@ -157,9 +169,9 @@ $(build)/obj/nodes.o: $(node_objects)
 	@$(OBJCOPY) --wildcard --keep-global-symbol='nodes_*' $@
 
 $(shared): $(lib_objects) $(here)lib/libpaxosnl.map
-	$(call say,CC)$(CC) $(flags) -shared -Wl,-soname,$(@F) $(if $(SANITIZE),,-Wl,-z,defs) \
+	$(call say,CC)$(link) -shared -Wl,-soname,$(@F) $(if $(SANITIZE),,-Wl,-z,defs) \
 		-Wl,--version-script,$(here)lib/libpaxosnl.map \
-		$(LDFLAGS) -o $@ $(lib_objects) $(lib_libs)
+		-o $@ $(lib_objects) $(lib_libs)
 
 $(build)/libpaxosnl.so: $(shared)
 	@ln -sf $(notdir $(shared)) $@
@@ -178,12 +190,12 @@ $(static): $(lib_objects)
 # Link the library into the tool, so that the tool also runs on a host without libpaxosnl.
 $(build)/paxosctl: $(ctl_objects) $(internal)
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
+	$(call say,CC)$(link) -o $@ $^ $(jansson_libs) $(lib_libs)
 
 $(build)/demo/paxosctl: $(filter-out %/obj/nodes.o,$(ctl_objects)) $(build)/obj/tests/no_sandbox.o \
 		$(internal)
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
+	$(call say,CC)$(link) -o $@ $^ $(jansson_libs) $(lib_libs)
 
 $(build)/obj/tests/%.o: $(here)tests/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
@@ -217,14 +229,14 @@ kernel := group_explain nl_subscribe_group $(addprefix paxosnl_, \
 $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(kernel))
 
 $(build)/tasks_test: $(build)/obj/tests/tasks_test.o $(here)kv/util/tasks.c
-	$(call say,CC)$(CC) $(filter-out -M%,$(flags)) $(LDFLAGS) -o $@ $^
+	$(call say,CC)$(link) -o $@ $^
 
 $(build)/admission_test: $(build)/obj/tests/admission_test.o $(here)kv/util/budget.c \
 		$(here)kv/util/fair_queue.c
-	$(call say,CC)$(CC) $(filter-out -M%,$(flags)) $(LDFLAGS) -o $@ $^
+	$(call say,CC)$(link) -o $@ $^
 
 $(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(internal)
-	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(jansson_libs) $(lib_libs)
+	$(call say,CC)$(link) -o $@ $^ $(jansson_libs) $(lib_libs)
 
 .PHONY: tests
 tests: all $(tests:%=$(build)/%)
