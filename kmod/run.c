@@ -375,7 +375,7 @@ void paxos_run_refill(struct work_struct *work)
 	 * A node that catches up may have lacked memory for some values. In that case run a tick,
 	 * so that the node requests these values now instead of after a timeout.
 	 */
-	if (READ_ONCE(group->core.catchup.no_memory))
+	if (READ_ONCE(group->core.catchup.pull.blocked))
 		paxos_group_step(group, &tick);
 }
 

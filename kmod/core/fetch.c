@@ -268,7 +268,8 @@ static enum paxos_reason take_streamed(struct paxos_core *core, u8 from,
  * @ob: the outbox
  *
  * Context: any, under the group's lock; O(entries).
- * Return: as for paxos_learner_values().
+ * Return: PAXOS_REASON_OK, or why the first entry was dropped. If the member has trimmed instances
+ * that this node still needs, no entry is read, and the result is that of paxos_catchup_trimmed().
  */
 __flatten
 enum paxos_reason paxos_fetch_stream(struct paxos_core *core, u8 from,
@@ -289,8 +290,6 @@ enum paxos_reason paxos_fetch_stream(struct paxos_core *core, u8 from,
 			paxos_catchup_learned(core);
 		else if (first == PAXOS_REASON_OK && reason != PAXOS_REASON_STALE)
 			first = reason;
-		if (reason == PAXOS_REASON_POOL_EMPTY)
-			paxos_catchup_no_memory(core);
 		if (reason == PAXOS_REASON_POOL_EMPTY || reason == PAXOS_REASON_FULL ||
 		    reason == PAXOS_REASON_WINDOW)
 			break;

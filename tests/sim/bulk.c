@@ -217,7 +217,7 @@ bool bulk_order(struct sim_order *order, const char *kind)
 		"window_bytes=8388608", "log_size=67108864", "candidates=1", "liveness=1", "key=0",
 		"clients=0", "depose=0", "rangers=0", "readers=0", "rogues=0", "submitters=0",
 		"renew=0", "rush=0", "disk=0", "slow=0", "end=86400000", "join=86400000",
-		"faults=none", "upgraded=0", "hole=0", "older=0",
+		"faults=none", "hole=0",
 	};
 	enum sim_knob k;
 	size_t i;

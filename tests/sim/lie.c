@@ -70,7 +70,6 @@ void lie_plan(struct sim_plan *plan, uint64_t seed)
 		.loss = 30, .cut = 40, .heal = 200,
 	};
 	plan->learners = rng_chance(&rng, 400) || needs_start(type);
-	plan->upgraded = type == PAXOS_WIRE_FEATURES ? 1000 : 0;
 	plan->nodes = plan->learners + (rng_chance(&rng, 800) ? 3 : 5);
 	/* A voter that has missed a window of decisions sends REFUSED. */
 	plan->window = rng_between(&rng, BATCH, type == PAXOS_WIRE_REFUSED ? BATCH : 16);
@@ -84,8 +83,7 @@ void lie_plan(struct sim_plan *plan, uint64_t seed)
 		     type == PAXOS_WIRE_FAST_ACCEPT;
 	plan->bytes = plan->fast && type != PAXOS_WIRE_FRAGMENT && type != PAXOS_WIRE_FETCH &&
 		      type != PAXOS_WIRE_PATH ? 1024 : 3000;
-	if (rng_chance(&rng, 500) || type == PAXOS_WIRE_PATH || type == PAXOS_WIRE_PING)
-		plan->mtu = rng_between(&rng, 1500, 4000);
+	plan->mtu = rng_between(&rng, 1500, 4000);
 }
 
 void lie_start(struct sim *sim)

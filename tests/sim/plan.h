@@ -108,12 +108,10 @@ struct story;
 	X(load, 0, 16000, FIXED, 0, 0, "values of a bulk load; 0: enough for 2 s") \
 	X(local, 0, 1, HALF, 1, 1, "1: a host sees its queue; 0: the queue is in a switch") \
 	X(lie, 0, 1, FIXED, 0, 0, "1: a member sends one false field; sets the other knobs") \
-	X(upgraded, 0, 1000, SELDOM, 500, 1000, "starts of a release with FEATURES, per mille") \
-	X(mtu, 0, 9000, HALF, 1280, 9000, "MTU of the routes; 0: no release has extensions") \
+	X(mtu, 1280, 9000, SCALE, 1280, 9000, "MTU of the routes") \
 	X(hole, 0, 60000, SELDOM, 200, 5000, "ms for which a link passes or loses long datagrams") \
 	X(jitter, 0, 60000, HALF, 10, 500, "bulk loads: us by which a delay varies, up and down") \
 	X(reorder, 0, 1000, HALF, 1, 20, "bulk loads: no or twice the delay, per mille") \
-	X(older, 0, 1000, SELDOM, 200, 1000, "starts with the extensions of 0.2 only, per mille") \
 	X(rival, 0, 1 << 20, FIXED, 0, 0, "bulk loads: bytes of TCP in the leader's queue") \
 	X(grow, 0, 1000, FAULT, 1, 100, "disk writes after which a journal grows, per mille") \
 	X(encrypt, 0, 1000, FIXED, 0, 0, "starts and changes with \"encrypt\" on, per mille") \

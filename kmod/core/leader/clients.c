@@ -32,8 +32,8 @@ void paxos_clients_forget(struct paxos_core *core)
 }
 
 /*
- * No one reports the paths of a learner, or those between voters of 0.5. Such a path is at least
- * the difference of this node's paths to its ends. For a path of this node, that is exact.
+ * No one reports the paths of a learner. A path without a report is at least the difference of
+ * this node's paths to its ends. For a path of this node, that is exact.
  */
 static u32 path_between(const struct paxos_core *core, u8 a, u8 b, const u32 *own_path)
 {

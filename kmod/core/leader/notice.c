@@ -22,13 +22,6 @@ static u64 gaining_voters(const struct paxos_core *core, u64 voters)
 	return voters;
 }
 
-/* P33b: a notice names the batch, which only a member that this node has heard may get. */
-static u64 able_voters(const struct paxos_core *core)
-{
-	return paxos_features_members(core, PAXOS_FEATURE_PAIR | PAXOS_FEATURE_BATCH) &
-	       paxos_core_heard(core);
-}
-
 static u64 first_unnoticed(const struct paxos_core *core, u64 voters)
 {
 	u64 known = U64_MAX;
@@ -86,8 +79,9 @@ void paxos_notice_send(struct paxos_core *core, struct paxos_outbox *ob)
 
 	g->announce.unnoticed &= g->streams.unsent;
 	to = gaining_voters(core, to);
+	/* P33b: a notice names the batch, which only a member that this node has heard may get. */
 	if (to)
-		to &= able_voters(core);
+		to &= core->members & paxos_core_heard(core);
 	if (!to)
 		return;
 	end = first_unnoticed(core, to);

@@ -5,11 +5,10 @@
 
 #include "state/state.h"
 
-/* Does the flag VOTED in each ACCEPT replace the notices? The voters share their ACCEPTs. */
+/* Does the flag VOTED in each ACCEPT replace the notices? */
 static inline bool paxos_notice_is_implied(const struct paxos_core *core)
 {
-	return core->volatile_store && paxos_core_pairs_decide(core) &&
-	       !(paxos_core_others(core) & ~paxos_features_members(core, PAXOS_FEATURE_PAIR));
+	return core->volatile_store && paxos_core_pairs_decide(core);
 }
 
 /* Votes of this node have become durable. */

@@ -16,7 +16,8 @@ static struct paxos_out *send_features(struct paxos_core *core, u8 to, u64 nonce
 	if (out) {
 		out->msg.features.nonce = nonce;
 		out->msg.features.release = core->config.release;
-		out->msg.features.release.features |= paxos_encryption_features(core);
+		out->msg.features.release.features |=
+			PAXOS_FEATURES_ALWAYS | paxos_encryption_features(core);
 	}
 	return out;
 }

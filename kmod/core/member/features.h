@@ -11,6 +11,15 @@
  */
 #define PAXOS_FEATURES_MAX_MS	(4096 * PAXOS_HELLO_MS)
 
+/*
+ * Every member has these features, so this node uses them unasked. It announces them because
+ * release 0.8 uses them only after that. P41
+ */
+#define PAXOS_FEATURES_ALWAYS							\
+	(PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH | PAXOS_FEATURE_STREAM |	\
+	 PAXOS_FEATURE_SUCCESSOR | PAXOS_FEATURE_PAIR | PAXOS_FEATURE_PING |	\
+	 PAXOS_FEATURE_REPAIR | PAXOS_FEATURE_POLL | PAXOS_FEATURE_PATH_COST)
+
 void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 			  bool same_boot, struct paxos_outbox *ob);
 enum paxos_reason paxos_features_receive(struct paxos_core *core, const struct paxos_header *header,

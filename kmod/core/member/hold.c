@@ -151,14 +151,14 @@ void paxos_hold_accepted(struct paxos_core *core, const struct paxos_header *hea
  * @core: the group
  * @ob: the outbox, which has the answers that waited for the batch
  *
- * An ACCEPTED carries the number if its receivers understand that, and if a HELLO would list them
- * as heard; see paxos_hold_hello(). Otherwise a HELLO follows. The other members get a HELLO soon.
+ * An ACCEPTED carries the number if a HELLO would list its receivers as heard; see
+ * paxos_hold_hello(). Otherwise a HELLO follows. The other members get a HELLO soon.
  *
  * Context: any, under the group's lock; O(members + messages).
  */
 void paxos_hold_report(struct paxos_core *core, struct paxos_outbox *ob)
 {
-	const u64 able = paxos_features_members(core, PAXOS_FEATURE_BATCH) & paxos_core_heard(core);
+	const u64 able = paxos_core_heard(core);
 	struct paxos_out *out;
 	u64 untold = 0;
 

@@ -18,17 +18,13 @@ static inline bool paxos_catchup_has_work(const struct paxos_core *core)
 
 bool paxos_catchup_pull_votes(struct paxos_core *core, u8 holder, u64 upto);
 void paxos_catchup_set_target(struct paxos_core *core, u8 source, u64 target);
-bool paxos_catchup_takes(const struct paxos_core *core, u64 instance);
 u32 paxos_catchup_answer_time(const struct paxos_core *core, u64 asked_at);
 void paxos_catchup_learned(struct paxos_core *core);
 void paxos_catchup_progress(struct paxos_core *core, u8 from);
-void paxos_catchup_answered(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
-			    bool progress);
 bool paxos_catchup_needs_snapshot(const struct paxos_core *core);
 enum paxos_reason paxos_catchup_trimmed(struct paxos_core *core, u8 from,
 					const struct paxos_msg *msg, struct paxos_outbox *ob);
 void paxos_catchup_restart(struct paxos_core *core);
-void paxos_catchup_no_memory(struct paxos_core *core);
 void paxos_catchup_tick(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_catchup_deadline(const struct paxos_core *core);
 

@@ -22,16 +22,12 @@ void paxos_transfer_spend(struct paxos_core *core, struct paxos_peer *peer, size
 void paxos_transfer_account(struct paxos_core *core, const struct paxos_outbox *ob);
 void paxos_transfer_tell(struct paxos_core *core, u8 to, const struct paxos_slot *slot,
 			 struct paxos_outbox *ob);
-enum paxos_reason paxos_transfer_receive_learn(struct paxos_core *core, u8 from,
-					       const struct paxos_msg *msg,
-					       struct paxos_outbox *ob);
 void paxos_transfer_fragments(struct paxos_core *core, u64 instance, u64 ballot,
 			      struct paxos_value *value, u64 to, struct paxos_outbox *ob);
 enum paxos_reason paxos_transfer_receive_fetch(struct paxos_core *core, u8 from,
 					       const struct paxos_msg *msg,
 					       struct paxos_value *value, struct paxos_outbox *ob);
-void paxos_transfer_withdraw(struct paxos_core *core, const struct paxos_value *except);
-void paxos_transfer_push(struct paxos_core *core, bool tick, struct paxos_outbox *ob);
-u64 paxos_transfer_deadline(const struct paxos_core *core);
+void paxos_transfer_withdraw(struct paxos_core *core);
+void paxos_transfer_push(struct paxos_core *core, struct paxos_outbox *ob);
 
 #endif

@@ -70,7 +70,7 @@ static struct paxos_value *find_submitted(struct paxos_core *core, const struct 
 	struct paxos_value *value;
 
 	/* After a vote at the first part, each further part would get an answer. */
-	if ((entry->part && !entry->chosen) || !paxos_submission_is_kept(core))
+	if ((entry->part && !entry->chosen) || !paxos_submission_is_direct(core))
 		return NULL;
 	value = paxos_submission_value(core, &entry->id);
 	if (!paxos_fragment_is_of(value, entry) ||

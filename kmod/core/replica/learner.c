@@ -238,7 +238,7 @@ void paxos_learner_log_seen(struct paxos_core *core, u8 from, const struct paxos
 }
 
 /**
- * paxos_learner_values - receive VALUES: learn chosen values
+ * paxos_learner_values - receive VALUES outside a stream: learn chosen values
  * @core: the group
  * @from: the member that sent them
  * @msg: the message
@@ -247,14 +247,13 @@ void paxos_learner_log_seen(struct paxos_core *core, u8 from, const struct paxos
  * Context: any, under the group's lock; O(entries).
  * Return: the first result of paxos_learner_claim() that is not PAXOS_REASON_OK, or PAXOS_REASON_OK
  * if there is no such result. If the member has trimmed instances that this node still needs, no
- * entry is read, and the result is that of paxos_catchup_trimmed().
+ * entry is read, and the result is PAXOS_REASON_UNWANTED.
  */
 __flatten
 enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,
 				       const struct paxos_msg *msg, struct paxos_outbox *ob)
 {
 	enum paxos_reason first = PAXOS_REASON_OK;
-	bool progress = false;
 	u16 i;
 
 	paxos_learner_log_seen(core, from, msg);
@@ -265,22 +264,14 @@ enum paxos_reason paxos_learner_values(struct paxos_core *core, u8 from,
 		paxos_core_feed(core);
 	}
 	if (msg->values.trim > core->log.prefix)
-		return paxos_catchup_trimmed(core, from, msg, ob);
+		return PAXOS_REASON_UNWANTED;
 	for (i = 0; i < msg->n_entries; i++) {
 		const struct paxos_entry *entry = &msg->entry[i];
-		enum paxos_reason reason;
+		const enum paxos_reason reason = paxos_learner_claim(core, from, entry, ob);
 
-		if (!entry->carried && !paxos_catchup_takes(core, entry->instance))
-			continue;
-		reason = paxos_learner_claim(core, from, entry, ob);
-		if (reason == PAXOS_REASON_OK)
-			progress = true;
-		else if (reason == PAXOS_REASON_POOL_EMPTY)
-			paxos_catchup_no_memory(core);
 		if (first == PAXOS_REASON_OK)
 			first = reason;
 	}
-	paxos_catchup_answered(core, from, msg, progress);
 	return first;
 }
 

@@ -13,6 +13,9 @@
 /* A LEARN follows this many datagrams at the latest, because the source sends only in a step. */
 #define ANSWER_AFTER	32
 
+/* Within one millisecond, another LEARN must let the stream run this many instances further. */
+#define EXTEND_BY	104
+
 /* A shorter value is sent again as a whole. */
 #define FETCH_ABOVE	4096
 
@@ -63,7 +66,7 @@ static u64 pull_room(const struct paxos_core *core)
 	const struct paxos_slot *slot = paxos_log_find(&core->log, p->have);
 
 	if (p->cautious)
-		return PAXOS_FETCH_MAX;
+		return PAXOS_PULL_CAUTIOUS;
 	if (paxos_rtt_ms(&core->peer[p->source - 1].flow.rtt) || !slot || !slot->chosen ||
 	    slot->chosen->length > PAXOS_INLINE_MAX)
 		return paxos_pull_reach(core);
@@ -105,7 +108,6 @@ static void pull_begin(struct paxos_core *core)
 		.began_at = core->now, .source = c->source,
 		.lost = c->pull.lost, .cautious = c->pull.cautious,
 	};
-	memset(c->request, 0, sizeof(c->request));
 	paxos_pull_restart_timers(core);
 	renumber_stream(c);
 }
@@ -287,8 +289,7 @@ static void pass_short_gaps(struct paxos_core *core, u64 limit, struct paxos_out
  */
 static bool stays_blocked(struct paxos_core *core)
 {
-	struct paxos_catchup *c = &core->catchup;
-	struct paxos_pull *p = &c->pull;
+	struct paxos_pull *p = &core->catchup.pull;
 
 	if (!p->blocked)
 		return false;
@@ -296,7 +297,6 @@ static bool stays_blocked(struct paxos_core *core)
 		return true;
 	p->resumed = p->have;
 	p->blocked = false;
-	c->no_memory = false;
 	return false;
 }
 
@@ -313,7 +313,7 @@ static void extend_stream(struct paxos_core *core, struct paxos_outbox *ob)
 	if (upto < p->next)
 		return;
 	if (!ended && p->arrived < ANSWER_AFTER &&
-	    (upto == p->upto || (core->now == p->asked_at && upto - p->upto < PAXOS_LEARN_MAX)))
+	    (upto == p->upto || (core->now == p->asked_at && upto - p->upto < EXTEND_BY)))
 		return;
 	if (!send_pull(core, p->next, upto, ob))
 		return;

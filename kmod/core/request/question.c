@@ -271,13 +271,6 @@ static u64 relay_due_at(struct paxos_core *core)
 	return oldest_question(core)->sent_at + RELAY_AFTER * paxos_core_retry_ms(core);
 }
 
-static bool may_ask_loyally(const struct paxos_core *core)
-{
-	return paxos_confirm_by_pair(core, core->questions.ballot) &&
-	       paxos_features_members(core, PAXOS_FEATURE_PAIR) &
-	       paxos_node_bit(asked_leader(core));
-}
-
 /* Poll the voters whose answers are missing, except the leader. Returns false if too few can. */
 static bool poll_voters(struct paxos_core *core, const struct paxos_question *q,
 			struct paxos_outbox *ob)
@@ -286,7 +279,7 @@ static bool poll_voters(struct paxos_core *core, const struct paxos_question *q,
 		.ballot = core->questions.ballot, .number = q->number, .poll = true,
 	};
 	const u64 leader = paxos_node_bit(asked_leader(core)), self = paxos_core_self(core);
-	u64 able = paxos_features_members(core, PAXOS_FEATURE_POLL) & paxos_core_others(core);
+	u64 able = core->members & paxos_core_others(core);
 
 	if (paxos_confirm_is_loyal(core, poll.ballot))
 		able |= self;
@@ -317,7 +310,8 @@ static void ask_leader(struct paxos_core *core, struct paxos_question *q, struct
 	struct paxos_barrier_msg msg = { .ballot = all->ballot, .number = q->number };
 	const u8 leader = asked_leader(core);
 
-	msg.loyal = may_ask_loyally(core);
+	msg.loyal = paxos_confirm_by_pair(core, all->ballot) &&
+		    core->members & paxos_node_bit(leader);
 	/* Polls that fail still go to the voters, to find out when they work again. */
 	msg.poll = !msg.loyal && poll_voters(core, q, ob) && !all->polls_fail;
 	all->kept |= !msg.loyal && !msg.poll;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Puts submissions into SUBMITs, as far as the flow allows; forward.c says where they go and when.
- * A leader that keeps values after a gap gets long ones as parts, others as FRAGMENTs.
+ * Long values travel as parts.
  */
 #include "leader/leader.h"
 #include "replica/catchup_serve.h"
@@ -34,7 +34,7 @@ static struct paxos_out *new_submit(struct paxos_core *core, const struct paxos_
 	 * have an instance or were dropped.
 	 */
 	out->msg.submit.base = all->first_unacked->number;
-	out->msg.submit.keep = paxos_submission_is_kept(core);
+	out->msg.submit.keep = true;
 	return out;
 }
 
@@ -70,8 +70,6 @@ static bool may_follow(const struct paxos_core *core, const struct paxos_submiss
 		       const struct paxos_submission *s, const struct paxos_out *out,
 		       const struct paxos_outbox *ob)
 {
-	if (!out->msg.submit.keep && (is_long(last) || is_long(s)))
-		return false;
 	return number_of(&core->submissions, s) == last->number + 1 && !s->offset &&
 	       s->sent == out->msg.submit.again && out->msg.n_entries < PAXOS_LEADER_VALUES &&
 	       ob->n_entries < ob->max_entries - PAXOS_FLOW_RESERVE && !exceeds_window(core, s);
@@ -97,7 +95,7 @@ static bool put_submission(struct paxos_core *core, struct paxos_submission *s,
 {
 	bool whole;
 
-	if (is_long(s) && out->msg.submit.keep) {
+	if (is_long(s)) {
 		s->offset += paxos_outbox_part(ob, out, 0, 0, s->value, s->offset, false);
 		whole = s->offset == s->value->length;
 	} else {
@@ -117,19 +115,16 @@ static bool put_submission(struct paxos_core *core, struct paxos_submission *s,
 static struct paxos_submission *send_submit(struct paxos_core *core, struct paxos_submission *s,
 					    struct paxos_outbox *ob)
 {
-	struct paxos_submission *last = s;
 	const bool repair = s->lost;
+	struct paxos_submission *last;
 	struct paxos_out *out;
-	bool fragments;
 
 	number_submission(&core->submissions, s);
 	out = new_submit(core, s, ob);
 	if (PAXOS_VIOLATED(!out))
 		return s->younger;
-	fragments = is_long(s) && !out->msg.submit.keep;
-	out->msg.submit.again = s->sent && !fragments;
-	if (out->msg.submit.keep)
-		out->limit = paxos_path_limit(core, out->to);
+	out->msg.submit.again = s->sent;
+	out->limit = paxos_path_limit(core, out->to);
 	while (put_submission(core, s, out, ob)) {
 		last = s;
 		s = s->younger;
@@ -137,8 +132,6 @@ static struct paxos_submission *send_submit(struct paxos_core *core, struct paxo
 			break;
 	}
 	paxos_flow_charge(core, out->to, out->size);
-	if (fragments)
-		paxos_transfer_fragments(core, 0, last->ballot, last->value, out->to, ob);
 	return s;
 }
 
@@ -163,9 +156,7 @@ void paxos_transmit_probe(struct paxos_core *core, struct paxos_outbox *ob)
 		return;
 	out->msg.submit.again = true;
 	paxos_flow_charge(core, out->to, out->size);
-	/* An answer with KEEP cannot be mistaken for the report of a loss. */
-	if (!out->msg.submit.keep)
-		all->probed = last->number + 1;
+	all->probed = true;
 }
 
 /* Repeat the values that the leader has reported as missing. O(submissions) */

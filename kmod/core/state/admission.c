@@ -85,8 +85,11 @@ static void end_turn(struct paxos_admission *a)
 }
 
 /*
- * Take the parked submission whose turn it is. Returns NULL if the budget is used up. Short values
- * from the reserve could keep it so for ever, so each sample lets at least one parked value in.
+ * Take the parked submission whose turn it is. Returns NULL if the budget is used up.
+ *
+ * Short values may exceed the budget by a reserve, so a steady stream of them could starve the
+ * parked values. Therefore, if no parked value was admitted during a whole sample, admit one
+ * regardless of the budget.
  */
 struct paxos_submission *paxos_admission_next(struct paxos_core *core)
 {

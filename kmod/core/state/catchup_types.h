@@ -7,27 +7,19 @@
 #include "transport_types.h"
 #include "wire/wire.h"
 
-/*
- * A node asks a member for decided values with the message LEARN. These are the maximum number of
- * instances in one LEARN, and the maximum number of datagrams in the answer. Eight datagrams have
- * room for 104 values of 64 bytes each, if all the values are from one client. P35
- */
-#define PAXOS_LEARN_MAX		104
-#define PAXOS_LEARN_DATAGRAMS	8
+/* A node that lacks more instances than this prefers a source that does not lead. */
+#define PAXOS_CATCHUP_FAR	104
 
-#define PAXOS_LEARN_REQUESTS	4	/* LEARNs that a node has in flight at once */
-#define PAXOS_FETCH_MAX		4	/* long values fetched at once for each LEARN */
+/* After a timeout without progress, a node first asks for only this many values. */
+#define PAXOS_PULL_CAUTIOUS	4
 
 /*
- * Length of the queue for values that wait for a flow or for the rate limit. Requests of members
- * may fill only a part of it. The node drops further requests, and their senders repeat them.
+ * Length of the queue for fragments that wait for a flow. FETCHes may fill only a part of it, and
+ * those of one member a smaller part. The node drops further ones, and their senders repeat them.
  */
 #define PAXOS_TRANSFER_QUEUE	64
 #define PAXOS_TRANSFER_REQUESTS	40
-#define PAXOS_TRANSFER_A_NODE	(PAXOS_LEARN_REQUESTS * (1 + PAXOS_FETCH_MAX))
-
-/* A node remembers this many answers to LEARNs, in order to notice their loss. */
-#define PAXOS_TRANSFER_ANSWERS	8
+#define PAXOS_TRANSFER_A_NODE	20
 
 /* Room for the repairs of streams. Those of one member cover the default window. */
 #define PAXOS_SUPPLY_REPAIRS	32
@@ -68,94 +60,38 @@ struct paxos_supplies {
 };
 
 /**
- * struct paxos_queued - fragments of a value, or the answer to a LEARN, waiting to be sent
- * @value: the value, with a reference; NULL = this is an answer to a LEARN
- * @from: instance of the value, or first instance of the LEARN
+ * struct paxos_queued - fragments of a value that wait to be sent
+ * @value: the value, with a reference
+ * @instance: instance of the value, 0 = a submitted value
  * @ballot: ballot in the fragments
- * @next: next instance of the answer
- * @upto: last instance of the answer
  * @fragments: the fragments, bit n for fragment n
- * @datagrams: number of datagrams of the answer that were sent
  * @node: the receiver
  */
 struct paxos_queued {
 	struct paxos_value *value;
-	u64 from;
+	u64 instance;
 	u64 ballot;
-	u64 next;
-	u64 upto;
 	u32 fragments;
-	u8 datagrams;
 	u8 node;
 };
 
 /**
- * struct paxos_answered - short values that this node has sent in answer to a LEARN
- * @from: first instance
- * @end: one above the last instance
- * @node: the receiver, 0 = the entry is unused
- */
-struct paxos_answered {
-	u64 from;
-	u64 end;
-	u8 node;
-};
-
-/**
- * struct paxos_transfer - fragments and answers to LEARNs that wait, and the rate limit for answers
+ * struct paxos_transfer - fragments that wait, and the rate limit for streams
  * @voted_at: time of this node's last vote, 0 = never
- * @paid: time from which the rate limit allows the next answer, in half milliseconds
- * @grown: the decided prefix up to which the extra allowance is used up. Each instance that is
- *	decided above @grown lets this node send two instances regardless of the rate limit. See
- *	catchup_serve.c.
- * @streamed: the same for streams, in half instances
+ * @paid: time from which the rate limit allows the next datagram, in half milliseconds
+ * @streamed: twice the decided prefix up to which streams have used the allowance for the log's
+ *	growth, see catchup_serve.c
  * @nodes: members for which fragments wait, bit node - 1 for each
- * @limited: an answer waits for the rate limit
  * @n: number of entries in @waiting
- * @n_answered: number of answers so far; the index of the next entry in @answered
  * @waiting: the queue, oldest entry first
- * @answered: ring of the last answers
  */
 struct paxos_transfer {
 	u64 voted_at;
 	u64 paid;
-	u64 grown;
 	u64 streamed;
 	u64 nodes;
-	bool limited;
 	u32 n;
-	u32 n_answered;
 	struct paxos_queued waiting[PAXOS_TRANSFER_QUEUE];
-	struct paxos_answered answered[PAXOS_TRANSFER_ANSWERS];
-};
-
-/**
- * struct paxos_learn_request - a range of instances that this node asks a member for
- * @from: lowest instance in the range that this node still lacks, 0 = this entry is unused
- * @upto: highest instance of the range
- * @asked: first instance of the last LEARN for this range
- * @asked_at: time when this node first sent a LEARN that began at the instance @asked
- * @last: last instance of the last LEARN for this range
- * @sequence: serial number of that LEARN, see &paxos_catchup.sequence
- * @retry_at: time of the next retransmission
- * @source: the member that was asked
- * @pending: the last datagram of the answer has not come
- * @again: the member has answered, and this node must ask for the missing instances at once
- * @named: the answer contains only the ids of the values, because the values are long; this node
- *	fetches their bytes separately
- */
-struct paxos_learn_request {
-	u64 from;
-	u64 upto;
-	u64 asked;
-	u64 asked_at;
-	u64 last;
-	u64 sequence;
-	u64 retry_at;
-	u8 source;
-	bool pending;
-	bool again;
-	bool named;
 };
 
 /**
@@ -204,45 +140,31 @@ struct paxos_pull {
  * struct paxos_catchup - how this node gets decided instances that it lacks
  * @target: highest instance that a member has reported as decided
  * @votes: this new leader also pulls the values of the source's votes up to this instance, 0 = none
- * @next: lowest instance that this node has not asked for yet
  * @gone: this node raises an alarm if it lacks an instance that all members have trimmed. This is
  *	the instance of the last such alarm, 0 = none.
- * @sequence: serial number of the last LEARN that this node sent
+ * @sequence: number of the last stream that this node has begun
  * @retry_ms: time until an answer counts as lost
  * @source: the member that is asked
  * @silent: members that have left a LEARN unanswered, bit node - 1 for each; cleared when any
  *	answer brings progress
- * @class: size class of the pool chunks that the latest values needed, enum paxos_chunk_class
  * @source_chosen: this node has already looked for a @source that is not the leader. It looks only
  *	one time in each catch-up.
  * @answered: the source has answered; cleared after a timeout, and when a source is chosen
- * @several: a complete answer has come since the last timeout, so several requests may be in flight
- * @no_memory: the pool had no memory for a value, or for a further request
- * @no_memory_at: time when a request first had to wait for memory
- * @free_chunks: lowest number of free chunks in the pool since @no_memory was set
  * @stopped_at: time when this node last told a member to stop a stream
- * @pull: the stream, if the source has PAXOS_FEATURE_STREAM
- * @request: requests in flight to any other source
+ * @pull: the stream from @source
  */
 struct paxos_catchup {
 	u64 target;
 	u64 votes;
-	u64 next;
 	u64 gone;
 	u64 sequence;
 	u32 retry_ms;
 	u8 source;
 	u64 silent;
-	u8 class;
 	bool source_chosen;
 	bool answered;
-	bool several;
-	bool no_memory;
-	u64 no_memory_at;
-	u32 free_chunks;
 	u64 stopped_at;
 	struct paxos_pull pull;
-	struct paxos_learn_request request[PAXOS_LEARN_REQUESTS];
 };
 
 #endif

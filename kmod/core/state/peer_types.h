@@ -35,7 +35,6 @@
  * @noticed: all instances up to this one have had a notice, or are at most @told
  * @next: instance of the next ACCEPT
  * @offset: bytes of that instance's value that earlier ACCEPTs have had as parts
- * @batch: first instance of the last ACCEPT, whose fragments may still wait
  * @expected: instance of the voter's next answer, if nothing is lost
  * @waits_for: the stream rests until the voter's decided prefix reaches this instance, 0 = it runs
  * @repeat: next instance to repeat; valid if the voter is in &paxos_streams.repeats
@@ -52,7 +51,6 @@ struct paxos_stream {
 	u64 noticed;
 	u64 next;
 	u32 offset;
-	u64 batch;
 	u64 expected;
 	u64 waits_for;
 	u64 repeat;

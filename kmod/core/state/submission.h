@@ -44,7 +44,7 @@ void paxos_submission_drop_relayed(struct paxos_core *core);
 void paxos_submission_give_up_damaged(struct paxos_core *core, struct paxos_submission *s,
 				      struct paxos_outbox *ob);
 u8 paxos_submission_route(const struct paxos_submissions *all);
-bool paxos_submission_is_kept(const struct paxos_core *core);
+bool paxos_submission_is_direct(const struct paxos_core *core);
 bool paxos_submission_delivered(struct paxos_core *core, u64 first, u64 upto,
 				struct paxos_outbox *ob);
 enum paxos_reason paxos_submission_relay(struct paxos_core *core, struct paxos_value **value,

@@ -140,14 +140,10 @@ struct paxos_index {
  *	the first such answer and stores the number here. It then ignores further answers with that
  *	number.
  * @rewound_at: time of that retransmission
- * @probed: after a timeout this node repeats only its last value. This is the number that the
- *	answer has if nothing was lost, 0 = no such answer is due.
- * @overtaken: the last @probed that a decision has ended. A follower can decide a value before the
- *	leader does, so the answer may still be on its way.
- * @overtaken_until: that answer is expected before this time. None comes if the value was lost.
  * @fetched: id of the long value whose missing fragments the receiver has asked for since the last
  *	retransmission, all zero = none
- * @probes: that value has yet to be repeated
+ * @probes: after a timeout, this node has yet to repeat its last value as a probe
+ * @probed: it has sent that probe, and the receiver has not answered that it has all values
  * @after: this node sends no value until its decided prefix has reached this instance, because the
  *	previous leader may have decided some of the values already
  * @inherited: the leader probably found the instances below this one open, 0 = it has decided them
@@ -176,11 +172,9 @@ struct paxos_submissions {
 	u64 acked;
 	u64 rewound_to;
 	u64 rewound_at;
-	u64 probed;
-	u64 overtaken;
-	u64 overtaken_until;
 	struct paxos_vid fetched;
 	bool probes;
+	bool probed;
 	u64 after;
 	u64 inherited;
 	u64 decided_ns;

@@ -90,7 +90,7 @@ static void tick_member(struct paxos_core *core, u8 node, struct paxos_outbox *o
 	if (core->now < o->due_at)
 		return;
 	/* This also ends the trials of a member that was deleted. */
-	if (paxos_features_members(core, PAXOS_FEATURE_LONG) & paxos_node_bit(node))
+	if (core->members & paxos_node_bit(node))
 		begin_trial(core, node, ob);
 	else
 		end_trials(core, node);

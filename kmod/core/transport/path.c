@@ -70,15 +70,13 @@ static void send_path(struct paxos_outbox *ob, u64 to, u64 nonce, u16 length, bo
 /* Send the probes that are due to @nodes. They are too rare to count in a flow. */
 void paxos_path_probe(struct paxos_core *core, u64 nodes, struct paxos_outbox *ob)
 {
-	for (; nodes && ob->n_out + 2 <= ob->max_out; nodes &= nodes - 1) {
+	for (nodes &= core->members; nodes && ob->n_out + 2 <= ob->max_out; nodes &= nodes - 1) {
 		struct paxos_peer *peer = &core->peer[__ffs64(nodes)];
 		const bool jumbo = peer->flow.cc.window >= JUMBO_WINDOW;
 		struct paxos_path *path = &peer->path;
 		const u64 to = nodes & -nodes;
 
 		if (core->now < path->probe_at && (!jumbo || path->jumbo))
-			continue;
-		if (!(paxos_features_members(core, PAXOS_FEATURE_LONG) & to))
 			continue;
 		path->nonce = ++core->features_nonce;
 		path->probed_at = core->now;

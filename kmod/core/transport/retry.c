@@ -149,7 +149,7 @@ static u32 submission_timeout(const struct paxos_core *core)
 	if (!node || node == core->config.node)
 		return late;
 	us = paxos_pto_us(core, node);
-	if (paxos_submission_is_kept(core) && core->state == PAXOS_STATE_VOTING &&
+	if (paxos_submission_is_direct(core) && core->state == PAXOS_STATE_VOTING &&
 	    !paxos_core_is_fast(core, all->ballot))
 		return us;
 	/* Only the decision acknowledges the value, and that waits for unknown disks. */
@@ -161,6 +161,6 @@ void paxos_retry_submissions(struct paxos_core *core)
 {
 	struct paxos_submissions *all = &core->submissions;
 
-	all->probed = 0;
+	all->probed = false;
 	paxos_retry_start(core, &all->retry, min(submission_timeout(core), PAXOS_RETRY_MAX_US / 2));
 }

@@ -10,7 +10,7 @@ static void state(struct sim *sim, struct sim_node *node)
 {
 	uint32_t i;
 
-	if ((!sim->plan.upgraded && !sim->plan.mtu) || sim->plan.lie)
+	if (sim->plan.lie)
 		return;
 	for (i = 0; i < sim->n_nodes; i++) {
 		const struct paxos_peer *peer = &node->core.peer[i];
