@@ -21,7 +21,7 @@ CFLAGS := -std=gnu2x -g -O2 -Wall -Wextra -Werror -Wno-missing-field-initializer
 	-fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer \
 	$(if $(COVERAGE),-fprofile-instr-generate -fcoverage-mapping) \
 	$(shell pkg-config --cflags $(libs) libmnl jansson)
-LDLIBS := $(shell pkg-config --libs $(libs) libmnl jansson)
+LDLIBS := $(shell pkg-config --libs $(libs) libmnl jansson libseccomp)
 
 port := $(top)/userspace/port/port.c
 core := $(wildcard $(CORE)/*.c $(CORE)/*/*.c)

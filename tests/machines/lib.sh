@@ -81,7 +81,9 @@ machines_root() {
 	"$top/scripts/module" "$kdir/build" && make -s -C "$top/userspace" all || return
 	mkdir -p "$root"/{bin,dev,proc,sys,modules,var/lib/paxos}
 	cp /bin/busybox "$root/bin/"
-	ldd "$build/userspace/paxosctl" | grep -o '/[^ ]*' |
+	# The tool loads these two libraries when it needs them.
+	LD_PRELOAD='libkmod.so.2 libmount.so.1' LD_TRACE_LOADED_OBJECTS=1 \
+		"$build/userspace/paxosctl" | grep -o '/[^ ]*' |
 		xargs cp -L --parents -t "$root" || return
 	modprobe -d "$kdir" -S "$kernel" -a --show-depends virtio_{pci,blk,net,console} \
 		{,ip6_}udp_tunnel crc32c_generic ext4 nhpoly1305 "$@" |
