@@ -10,7 +10,7 @@ bool serves(const struct host *h)
 void application_stop(struct host *h)
 {
 	h->app = (struct application){
-		.old = h->app.old, .hangs_in = h->app.hangs_in,
+		.hides_size = h->app.hides_size, .hangs_in = h->app.hangs_in,
 		.store = w.kind == APP_DURABLE ? h->app.store : 0,
 	};
 }
@@ -90,7 +90,6 @@ static bool make_room(struct host *h)
 
 static bool save_is_due(const struct host *h)
 {
-	const bool shows_itself = w.policy == PAXOS_TRIM_KEEP || w.policy == PAXOS_TRIM_MANUAL;
 	const struct files *f = &h->files;
 
 	if (h->app.work || h->app.store <= f->snapshot)
@@ -101,7 +100,7 @@ static bool save_is_due(const struct host *h)
 	if (f->request.exists)
 		return !f->request.failures || !(w.now % ROUND);
 	if (w.kind == APP_DURABLE)
-		return shows_itself && !f->snapshot;
+		return false;
 	return !f->snapshot || h->app.store >= f->snapshot + w.log_size / ENTRY / 4;
 }
 

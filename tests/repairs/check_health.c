@@ -29,7 +29,7 @@ static bool is_asked(const struct host *h, uint64_t within)
 
 static bool tells_size(const struct host *h)
 {
-	return h->files.durable && !h->app.old;
+	return h->files.durable && !h->app.hides_size;
 }
 
 static void check_log(const struct host *h, const struct watch *watch, const struct report *r)
@@ -221,7 +221,7 @@ void check_answer(const struct host *h, const struct holdings *has)
 void check_progress(const struct host *h, uint64_t progress_at)
 {
 	const struct application *a = &h->app;
-	const bool tells = w.kind == APP_DURABLE && (a->old ? a->work == WORK_SAVE : a->work);
+	const bool tells = w.kind == APP_DURABLE && a->work;
 
 	expect(progress_at, tells && a->progress_at, tells, "the progress of a save or a load");
 }

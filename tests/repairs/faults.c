@@ -383,7 +383,7 @@ void end_outer_faults(struct host *h)
 	if (h->unreadable != UNREADABLE_FORMAT)
 		h->unreadable = READS_ALL;
 	/* Without a position, the host looks like one that is meant to have no application. */
-	if (!h->files.durable && (!h->app.started || (h->app.old && h->app.hung_at)))
+	if (!h->files.durable && !h->app.started)
 		application_start(h);
 	/* Until it starts, a trim may rely on files that the application has lost. */
 	if (h->files.durable > h->app.store)

@@ -156,7 +156,7 @@ static void carry_bad_state(struct host *h, uint64_t least)
 		put_snapshot(h, h->prefix, new_digest(true));
 }
 
-/* Like offer_snapshot() of release 0.7, which also carries during a save. */
+/* This stands for offer_snapshot(). */
 static void ask(struct host *h)
 {
 	const struct rebuild_attempt *a = &h->machine.attempt;

@@ -121,8 +121,8 @@ static void read_application(const struct host *h, struct application_facts *f)
 	f->need = stamp_of(h->files.needed_at);
 	f->saving = a->work == WORK_SAVE ? a->instance : 0;
 	f->progress = stamp_of(f->saving ? a->progress_at : 0);
-	f->alive = stamp_of(a->started && !a->old ? a->hung_at ? : w.now : 0);
-	if (!a->old && (a->started || has_position(h))) {
+	f->alive = stamp_of(a->started ? a->hung_at ? : w.now : 0);
+	if (!a->hides_size && (a->started || has_position(h))) {
 		f->size = w.state;
 		f->device = 1;
 	}

@@ -130,15 +130,6 @@ static void mend_journal(struct host *h)
 	h->journal = JOURNAL_WORKS;
 }
 
-/* An old library cannot show a hang, so a finding that stays is a reason to restart its program. */
-static void restart_if_old(struct host *h)
-{
-	if (!h->app.old || !has_waited(PATIENCE) || w.now - h->restarted_at < PATIENCE)
-		return;
-	application_start(h);
-	h->restarted_at = w.now;
-}
-
 /* Follow each fault and warning. Returns false if the host says "works" and nothing else. */
 bool follow_health(struct host *h, const struct report *r)
 {
@@ -164,7 +155,5 @@ bool follow_health(struct host *h, const struct report *r)
 		h->app.reports = PAXOSNL_HEALTH_GOOD;
 	if (r->no_service)
 		h->no_service = false;
-	if (found)
-		restart_if_old(h);
 	return found;
 }

@@ -84,14 +84,14 @@ static void play_lost_host(struct host *lost)
 
 void play_repair(void)
 {
-	bool old = false;
+	bool hidden = false;
 
 	note(w.host, "the faults end");
 	w.idle = false;
 	w.rate = w.usual_rate;
 	for_each_host(h) {
 		end_outer_faults(h);
-		old |= h->app.old;
+		hidden |= h->app.hides_size;
 	}
 	if (!is_main_scene()) {
 		follow_until_quiet(MINUTE / 4);
@@ -101,11 +101,11 @@ void play_repair(void)
 		return;
 	w.faults_ended = w.now;
 	require(follow_until_quiet(REPAIR_TAKES), "3: the remedies of health end its findings");
-	/* An old library tells neither its size nor a hang, so health cannot vouch for it. */
+	/* Without the size of the state, health cannot tell whether a rebuild fits. */
 	for_each_host(h)
-		require(h->votes && (h->app.old || comes_back(h, REPAIR_TAKES)),
+		require(h->votes && (h->app.hides_size || comes_back(h, REPAIR_TAKES)),
 			"3: health brings each host back");
-	w.recovered = !old && nodes_count(w.voters.nodes) > quorum_of(&w.voters);
+	w.recovered = !hidden && nodes_count(w.voters.nodes) > quorum_of(&w.voters);
 	if (w.recovered)
 		play_lost_host(any_host());
 }
@@ -225,7 +225,7 @@ static uint64_t draw_group(void)
 	draw_policy();
 	for_each_host(h) {
 		*h = (struct host){ (uint32_t)(h - w.host) + 1, true, true, .free = ROOMY };
-		h->app.old = mixed && draw(2);
+		h->app.hides_size = mixed && draw(2);
 		h->shares_disk = w.kind == APP_DURABLE && draw(2);
 		h->round_at = w.now + draw(ROUND);
 		if (is_main_scene() || draw(2))
@@ -233,7 +233,7 @@ static uint64_t draw_group(void)
 	}
 	note(w.host, "%u hosts, quorums %u and %u, window %u, policy %u, application %d%s", w.hosts,
 	     w.voters.quorum_1, w.voters.quorum_2, w.window, w.policy, w.kind,
-	     mixed ? ", some with an old library" : "");
+	     mixed ? ", some do not tell their size" : "");
 	note(w.host, "log %" PRIu64 ", state %" PRIu64 ", %" PRIu64 " entries a tick", w.log_size,
 	     w.state, w.rate);
 	return turn;

@@ -16,11 +16,9 @@ bool is_sound(const struct host *h)
 	return h->up && h->votes && disk && network && !h->no_service && !h->child_hangs;
 }
 
-/* An old library cannot show a hang. */
 bool hangs_for_long(const struct host *h)
 {
-	return w.kind == APP_DURABLE && !h->app.old && h->app.hung_at &&
-	       w.now - h->app.hung_at >= MINUTE / 2;
+	return w.kind == APP_DURABLE && h->app.hung_at && w.now - h->app.hung_at >= MINUTE / 2;
 }
 
 /* Get the instance of the newest state that the host's directory shows. */

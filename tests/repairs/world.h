@@ -38,7 +38,7 @@ enum work { WORK_NONE, WORK_SAVE, WORK_LOAD };
 struct application {
 	bool started;
 	bool running;		/* it has checked its store against the log */
-	bool old;		/* its library tells no size, no hang, and no load's progress */
+	bool hides_size;	/* it does not call paxosnl_log_set_size() */
 	uint64_t store;		/* instance of its state, 0 = that is empty */
 	enum work work;
 	uint64_t instance;	/* of that work */
@@ -128,7 +128,6 @@ struct host {
 	uint64_t failing_since;
 	uint64_t alone_since;	/* since when its filling log has waited for a second host */
 	uint64_t bad_digest;	/* of the last snapshot that its application has declared bad */
-	uint64_t restarted_at;	/* when the operator last restarted an old application */
 };
 
 /* A copy of this structure, put back later, undoes all that has happened since. */

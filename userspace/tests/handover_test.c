@@ -171,9 +171,6 @@ static void node_that_cannot_lead_is_refused_at_once(void)
 static void leader_that_cannot_be_asked_is_reported_at_once(void)
 {
 	begin();
-	w.leader = SAID_OLD;
-	check(is_refused_at_once(HANDOVER_LEADER_OLD));
-	begin();
 	w.leader = SAID_CLOSED;
 	check(is_refused_at_once(HANDOVER_LEADER_CLOSED));
 }
@@ -252,17 +249,13 @@ static void target_that_is_outbid_at_once_has_not_won(void)
 
 static void unchecked_target_gets_a_second_attempt_after_the_rest(void)
 {
-	int served;
-
-	for (served = 0; served < 2; served++) {
-		begin();
-		h.served = served;
-		w.target = served ? SAID_OLD : SAID_CLOSED;
-		w.winners[0] = 2;
-		w.winners[1] = 1;
-		check(transfer() == HANDOVER_OTHER_LEADS && w.resignations == 2);
-		check(w.pause >= 10 * TIMEOUT_MAX);
-	}
+	begin();
+	h.served = false;
+	w.target = SAID_CLOSED;
+	w.winners[0] = 2;
+	w.winners[1] = 1;
+	check(transfer() == HANDOVER_OTHER_LEADS && w.resignations == 2);
+	check(w.pause >= 10 * TIMEOUT_MAX);
 }
 
 static void election_is_awaited_beyond_the_deadline(void)

@@ -1412,7 +1412,7 @@ static void failed_load_from_a_stream_is_repeated(void)
 	reader_close(r);
 }
 
-static void copy_counts_only_from_this_release_group_and_incarnation(void)
+static void copy_counts_only_from_this_group_and_incarnation(void)
 {
 	static struct survey sv;
 	struct store st;
@@ -1491,6 +1491,6 @@ int main(void)
 	run(retry_does_not_hide_a_failing_save);
 	run(save_of_unknown_size_leaves_the_reserve);
 	run(failed_load_from_a_stream_is_repeated);
-	run(copy_counts_only_from_this_release_group_and_incarnation);
+	run(copy_counts_only_from_this_group_and_incarnation);
 	return system("rm -r \"$PAXOS_STATE_DIR\"") ? 2 : finish();
 }

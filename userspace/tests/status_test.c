@@ -70,8 +70,7 @@ static void wrong_lengths_are_refused(void)
 	const size_t right = make_message(&silent);
 	size_t length;
 
-	check(deliver(0, 0) == -EOPNOTSUPP);
-	for (length = 1; length < 2 * right; length++)
+	for (length = 0; length < 2 * right; length++)
 		check(deliver(length, length) == (length == right ? 0 : -EPROTO));
 	check(deliver(sizeof(sent) + 1, sizeof(sent)) == -EPROTO);
 	check(deliver(UINT64_MAX, right) == -EPROTO);

@@ -234,7 +234,7 @@ static void draw_member(int i)
 	truth.answered |= (uint64_t)(kind >= 2) << i;
 	truth.running |= (uint64_t)(kind >= 3) << i;
 	truth.state[i] = choose(END) * (kind >= 2);
-	/* The state of a stopped application, or at a helper of 0.3, is no copy. */
+	/* The state of a stopped application is no copy. */
 	truth.copy[i] = choose(2) * truth.state[i];
 }
 

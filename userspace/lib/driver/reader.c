@@ -633,16 +633,9 @@ static bool reader_is_asked(struct reader *r)
 	return store_save_is_asked(&r->st);
 }
 
-/*
- * A service with durable positions saves on demand. Under "trim keep" and "trim manual" it saves
- * once, because only a state shows a helper of 0.2 that the node has an application.
- */
+/* A service with durable positions saves only on demand. */
 static bool reader_is_demanded(struct reader *r)
 {
-	const uint32_t policy = r->st.group.trim_policy;
-
-	if (!r->saved && policy != PAXOS_TRIM_AUTO && policy != PAXOS_TRIM_AFTER_SNAPSHOT)
-		return reader_instance(r);
 	if (!reader_is_asked(r))
 		return false;
 	r->saved = store_saved(&r->st);

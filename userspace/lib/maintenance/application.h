@@ -29,7 +29,7 @@ struct save_request {
 };
 
 struct application_facts {
-	bool attached;		/* it has checked its files; the library of 0.3 does not tell */
+	bool attached;		/* it has checked its files */
 	struct stamp alive;	/* its last sign of life */
 	uint64_t size;		/* bytes of its state, 0 = it has not told */
 	uint64_t device;	/* the device of its files, 0 = it has not told */

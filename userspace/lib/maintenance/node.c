@@ -72,14 +72,9 @@ struct room node_room(const struct node_facts *f)
 	return r;
 }
 
-/*
- * Under the other policies, only the snapshot shows the application to a helper of 0.2. A state of
- * unknown size may not fit in its place either.
- */
+/* May a save delete the old snapshot first? A state of unknown size may not fit in its place. */
 bool node_may_drop_snapshot(const struct node_facts *f)
 {
-	if (f->policy != PAXOS_TRIM_AUTO && f->policy != PAXOS_TRIM_AFTER_SNAPSHOT)
-		return false;
 	return f->has_position && application_judge(&f->application).running && f->application.size;
 }
 

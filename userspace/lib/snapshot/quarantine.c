@@ -23,7 +23,10 @@ enum { REJECTED_FIRST, REJECTED_LAST, REJECTED_FILES };
 
 static const char * const rejected_files[REJECTED_FILES] = { "rejected", "rejected.last" };
 
-/* Only a new group has neither the identity nor the incarnation. */
+/*
+ * The file applies to this node if the identity or the incarnation matches: a recovery changes the
+ * first, and a new journal the second. If both differ, an earlier group of this name has left it.
+ */
 struct quarantine_file {
 	uint8_t identity[16];
 	uint8_t incarnation[16];
@@ -359,7 +362,8 @@ int store_check_fetched(struct store *st, const struct snapshot *s)
 
 /*
  * A program that copies the snapshot reads &quarantine.recalls before it opens the file, and calls
- * this before the copy counts. An open file shows nothing: a later one may have had its name.
+ * this before the copy counts. It cannot check the open file instead: a newer snapshot may have
+ * replaced that file, and a divergence then sets only the newer one aside.
  */
 int store_check_recall(struct store *st, uint64_t recalls)
 {

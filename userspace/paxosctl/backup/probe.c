@@ -115,7 +115,7 @@ static int hosts_judge(const struct restore *r)
 		if (host_may_run(host))
 			fail(host->presence == PRESENCE_RUNS ?
 			     "%snode %u still has group \"%s\", at %s" :
-			     "%snode %u may still have group \"%s\": %s closes the connection, as release 0.2 does",
+			     "%snode %u may still have group \"%s\": %s closes the connection without an answer",
 			     r->force ? "warning: " : "", host->node, r->name,
 			     address_format(&host->address, address));
 	if (!hosts_object(r))

@@ -378,8 +378,8 @@ static void note_untold(const struct move *m)
 	address_format(spec_address(&m->s.spec), own);
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
 		if (m->s.member[i].node && !(m->told & node_bit(i + 1)))
-			note(m->ctl, "node %u has not taken the address: if it does not find this host, run \"paxosctl cluster move %s %u=%s\" there, or with release 0.2 \"paxosctl member set %s node %u addr %s\"",
-			     i + 1, m->name, self, own, m->name, self, own);
+			note(m->ctl, "node %u has not taken the address: if it does not find this host, run \"paxosctl cluster move %s %u=%s\" there",
+			     i + 1, m->name, self, own);
 }
 
 /*

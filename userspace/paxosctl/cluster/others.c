@@ -73,10 +73,7 @@ static int refuse(const char *name, const struct others *o, struct objection obj
 	return EXIT_REFUSED;
 }
 
-/*
- * Get a check that the member has made @since that time. Returns 0, -EOPNOTSUPP for a release
- * before 0.5, or another negative errno.
- */
+/* Get a check that the member has made @since that time. Returns 0 or a negative errno. */
 static int ask_status(struct store *st, const struct paxosnl_member *member, uint64_t since,
 		      struct status *s)
 {
@@ -96,7 +93,6 @@ static void ask_member(struct store *st, uint32_t node, uint64_t since, struct o
 {
 	struct paxosnl_member member;
 	struct status s;
-	int error;
 
 	if (paxosnl_member_get(st->nl, st->name, node, &member) || member_is_silent(&member))
 		return;
@@ -110,15 +106,11 @@ static void ask_member(struct store *st, uint32_t node, uint64_t since, struct o
 		o->leaderless |= nodes_only(node);
 		return;
 	}
-	error = ask_status(st, &member, since, &s);
-	if ((error && error != -EOPNOTSUPP) || paxosnl_member_get(st->nl, st->name, node, &member))
+	if (ask_status(st, &member, since, &s) ||
+	    paxosnl_member_get(st->nl, st->name, node, &member))
 		return;
 	others_add_hello(o, &member, st->nl->member_has_journal);
-	/* Such a release does not tell which voters it misses. */
-	if (error)
-		o->blamed |= nodes_only(o->self);
-	else
-		others_add_status(o, node, &s);
+	others_add_status(o, node, &s);
 }
 
 /* @group is the node's group in the kernel, or that of the probe. */

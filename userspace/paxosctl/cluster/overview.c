@@ -223,8 +223,6 @@ static bool print_findings(struct ctl *ctl, const struct overview *o, bool fault
 static const char *explain_silence(int error)
 {
 	switch (-error) {
-	case EOPNOTSUPP:
-		return "the service is older than 0.5";
 	case ETIMEDOUT:
 		return "no answer has come in time";
 	case ECONNREFUSED:

@@ -17,7 +17,11 @@ static bool is_ahead_of_trial(const struct journal_facts *f, const struct device
 	return stamp->trial && f->boot == stamp->boot && f->batches > stamp->trial;
 }
 
-/* A copy from after the last start passes. The members find it old, as at any start. P33b */
+/*
+ * May the device @named replace the one at the stored path? The stamp shows only whether @named has
+ * seen the node's last start. A copy that was made after that start is accepted here. If it lacks
+ * later writes, the members detect that when the node starts, and the node does not vote. P33b
+ */
 enum adoption verdict_adoption(const struct device_stamp *stamp, const struct journal_facts *named,
 			       const struct journal_facts *stored)
 {
@@ -43,7 +47,11 @@ enum adoption verdict_adoption(const struct device_stamp *stamp, const struct jo
 	return is_original ? ADOPT_UNSTAMPED : ADOPT_OUTDATED;
 }
 
-/* The starts on trial have added batches, so a device that is renamed again keeps its stamp. */
+/*
+ * Get the stamp of a device that is adopted on trial. The stamp records how many batches the device
+ * had at its adoption, so that a more recent copy can still replace it. Each start adds batches. So
+ * if the device has been started since and is renamed again, it keeps its first stamp.
+ */
 struct device_stamp verdict_trial(const struct device_stamp *stamp,
 				  const struct journal_facts *named)
 {
@@ -136,7 +144,7 @@ void others_add_status(struct others *o, uint32_t node, const struct status *s)
 			o->marked |= nodes_only(node);
 		if (!is_one_of(f->id, other_log))
 			continue;
-		/* A winner without the mark, or with release 0.7, does not name its rivals. */
+		/* A winner without the mark does not name its rivals. */
 		if (names_rivals)
 			o->rivals |= named & ~nodes_only(o->self);
 		else if (f->node == o->winner)
@@ -167,8 +175,9 @@ static bool has_quorum(const struct others *o)
 }
 
 /*
- * After a recovery, this host's list of voters is void. The voters are then a quorum if a member
- * works and misses none. A member that still counts this node as a voter misses it.
+ * After a recovery, the group has other voters than this host's configuration lists, so they cannot
+ * be counted here. But a member that works, and reports no voter as down, proves that they are a
+ * quorum. A member that still has this node as a voter reports it as down, and so proves nothing.
  */
 static bool has_any_quorum(const struct others *o)
 {

@@ -48,7 +48,7 @@ enum requirement {
  * @leaderless: they have no leader that a quorum answers
  * @changing: they know of a pending change of the voters
  * @marked: they have seen diverged logs
- * @blamed: voters of which some host says that they do not work, or may not
+ * @blamed: voters of which some host says that they do not work
  * @rivals: members that are up, and have another log than the winner, or else than any host
  */
 struct others {

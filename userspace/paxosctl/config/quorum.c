@@ -129,7 +129,7 @@ bool quorum_knows_voters(struct ctl *ctl, const char *name, const struct paxosnl
 		know |= (uint64_t)(sv.member[i].saved >= last) << i;
 	/* The voters soon send no HELLOs to a removed node, but their helpers answer it. */
 	if (nodes_count(know) < need && group->role != PAXOS_ROLE_VOTER && !(sv.voters & sv.up))
-		survey_ask(&sv, sv.voters & sv.listed & ~know, false);
+		survey_ask(&sv, sv.voters & sv.listed & ~know);
 	for_each_index(i, sv.answered)
 		know |= (uint64_t)(sv.reply[i].has.prefix >= last) << i;
 	return nodes_count(know) >= need;

@@ -30,18 +30,13 @@ static const struct {
 	[HANDOVER_UNFIT] = { EBUSY, false,
 		"is being rebuilt, has no room in its log, or waits for its journal"
 	},
-	[HANDOVER_BEHIND] = { EBUSY, false,
-		"has not caught up, does not answer the leader, or runs a release before 0.3"
-	},
+	[HANDOVER_BEHIND] = { EBUSY, false, "has not caught up, or does not answer the leader" },
 	[HANDOVER_TARGET_CLOSED] = { ESRCH, false,
 		"refuses TCP connections: start paxosd on its host, or open the group's port"
 	},
 	[HANDOVER_TARGET_SILENT] = { EHOSTDOWN, false, "does not tell whether it can lead" },
 	[HANDOVER_NO_LEADER] = { EHOSTUNREACH, false,
 		"cannot take over, because this node knows no leader"
-	},
-	[HANDOVER_LEADER_OLD] = { EPROTONOSUPPORT, true,
-		"leads, and its release is too old to be asked: upgrade it, or run \"paxosctl leader resign\" on its host"
 	},
 	[HANDOVER_LEADER_CLOSED] = { ECONNREFUSED, true,
 		"leads, and refuses TCP connections: run \"paxosctl leader transfer\" on its host"

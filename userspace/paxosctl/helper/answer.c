@@ -69,8 +69,8 @@ static struct {
 } signs;
 
 /*
- * Making a snapshot reads the whole log, and a receiver of any release gives up after 10 s without
- * a byte. The index's length begins with four zeros, so send those meanwhile, one by one.
+ * Making a snapshot reads the whole log, and a receiver gives up after 10 s without a byte.
+ * The index's length begins with four zeros, so send those meanwhile, one by one.
  */
 static void answer_sign(int number)
 {

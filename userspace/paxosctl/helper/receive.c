@@ -15,6 +15,8 @@
 #include "helper.h"
 #include "netlink/nl.h"
 
+enum { READ_END, WRITE_END };	/* of a pipe */
+
 /*
  * The last blocks have taken @took microseconds. Returns true if the helper ends the transfer. The
  * share may rise during a long pause, because the writes end or the log fills.
@@ -48,7 +50,9 @@ static int child_ask(struct helper *h, const struct paxosnl_member *source, stru
 		return rc ? : -ETIMEDOUT;
 	h->st.nl->lock_patience = patience;
 	rc = tcp_connect_end(t->fd, 0) ? : transfer_ask(t, &h->st, h->machine.attempt.least, s);
-	*e = (struct rebuild_event){ .instance = s->instance, s->body, s->has_state };
+	*e = (struct rebuild_event){
+		.instance = s->instance, .bytes = s->body, .has_state = s->has_state,
+	};
 	e->digest = rc ? 0 : snapshot_digest(s);
 	/* A source that verified its snapshot now would undo the pauses of the transfer. */
 	e->told = h->machine.attempt.inquires && (rc ? rc == -ENODATA : s->has_state) &&
@@ -87,6 +91,14 @@ bool child_reap(struct child *c)
 	return !c->pid;
 }
 
+/* In the child: do the work, report its result, and exit. */
+static void __attribute__((noreturn)) child_main(struct helper *h,
+						 const struct paxosnl_member *source)
+{
+	h->child.shared->event.error = child_run(h, source);
+	_exit(write(h->child.events, "", 1) < 1);
+}
+
 /* Start a child for the machine's attempt. Returns 0 or a negative errno. */
 int child_begin(struct helper *h)
 {
@@ -108,19 +120,29 @@ int child_begin(struct helper *h)
 	     tcp_connect_begin(&(struct tcp_caller){ &h->st }, &source.address);
 	shared->share = 100;
 	shared->t = (struct transfer){
-		rc, .needs_state = a->state, .patience = h->patience[a->source - 1],
+		.fd = rc, .needs_state = a->state, .patience = h->patience[a->source - 1],
 		.pause = child_pause, .data = c,
 	};
 	if (rc >= 0 && !pipe2(orders, O_CLOEXEC) && !pipe2(events, O_CLOEXEC))
 		pid = tcp_fork();
-	rc = rc < 0 ? rc : pid < 0 ? -errno : 0;
-	*c = (struct child){ shared, MAX(pid, 0), orders[!!pid], events[!pid] };
-	close(orders[!pid]);
-	close(events[!!pid]);
-	if (pid)
-		return rc;
-	shared->event.error = child_run(h, &source);
-	_exit(write(c->events, "", 1) < 1);
+	if (rc >= 0)
+		rc = pid < 0 ? -errno : 0;
+	if (pid == 0) {
+		*c = (struct child){
+			.shared = shared, .orders = orders[READ_END], .events = events[WRITE_END],
+		};
+		close(orders[WRITE_END]);
+		close(events[READ_END]);
+		child_main(h, &source);
+	}
+	/* After a failure too, child_end() releases what is in @c. */
+	*c = (struct child){
+		.shared = shared, .pid = MAX(pid, 0),
+		.orders = orders[WRITE_END], .events = events[READ_END],
+	};
+	close(orders[READ_END]);
+	close(events[WRITE_END]);
+	return rc;
 }
 
 /* Wait up to @ms for the child's next event. */

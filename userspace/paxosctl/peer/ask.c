@@ -163,7 +163,7 @@ static int call_step(struct call *c, struct store *st, uint64_t want, uint64_t l
 		return transfer_want(&c->t, st, least, want);
 	default:
 		if (want == WANT_HOLDINGS)
-			return transfer_get_holdings(&c->t, least >= HOLDINGS_QUICK, &r->has);
+			return transfer_get_holdings(&c->t, &r->has);
 		if (want == WANT_STATUS)
 			return call_get_status(c, r);
 		return transfer_get(&c->t, &r->number, sizeof(r->number));

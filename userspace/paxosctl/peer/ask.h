@@ -9,7 +9,7 @@ enum presence {
 	PRESENCE_SILENT,	/* nothing takes a connection */
 	PRESENCE_NONE,		/* the host runs only other groups, or this one without a log */
 	PRESENCE_RUNS,
-	PRESENCE_UNKNOWN,	/* it took the connection without an answer, as release 0.2 does */
+	PRESENCE_UNKNOWN,	/* it took the connection without an answer, as a busy host does */
 };
 
 struct reply {
@@ -34,10 +34,7 @@ uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_N
 void ask_all(struct store *st, const struct paxosnl_member *member, uint64_t whom, uint64_t want,
 	     uint64_t least, struct reply *reply);
 
-/*
- * Returns 0, or a negative errno if the answer is not known. A node that was removed may ask too,
- * except at a helper of 0.2. Such a helper does not verify its state either.
- */
+/* Returns 0, or a negative errno if the answer is not known. A removed node may ask too. */
 int ask_one(struct store *st, const struct paxosnl_member *member, uint64_t how,
 	    struct holdings *h);
 #define ask_holdings(st, member, h)	ask_one(st, member, HOLDINGS_VERIFIED, h)
@@ -81,7 +78,7 @@ struct move_answer {
 	struct paxosnl_address heard[PAXOS_NODE_MAX];
 };
 
-/* Tell a member that this node is at @own. Returns 0 or a negative errno, also for release 0.2. */
+/* Tell a member that this node is at @own. Returns 0 or a negative errno. */
 int ask_to_move(struct store *st, const struct paxosnl_address *member,
 		const struct paxosnl_address *own, struct move_answer *answer);
 

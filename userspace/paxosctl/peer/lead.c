@@ -13,9 +13,6 @@ static enum handover_said said_by_kernel(int error)
 	switch (error) {
 	case 0:
 		return SAID_YES;
-	case -EOPNOTSUPP:
-	case -EINVAL:
-		return SAID_OLD;
 	case -ESRCH:
 		return SAID_NO_CANDIDATE;
 	case -EBUSY:
@@ -46,7 +43,7 @@ static int show_here(struct store *st, struct lead_answer *a)
 
 static struct lead_answer answer_here(struct store *st, uint64_t question, uint32_t successor)
 {
-	struct lead_answer a = { SAID_OLD };
+	struct lead_answer a = { .said = SAID_FAILED };
 
 	if (question == LEAD_SHOW)
 		a.said = said_by_kernel(show_here(st, &a));
@@ -67,7 +64,6 @@ void lead_answer(struct transfer *t, struct store *st, uint64_t least)
 	transfer_put(t, &number, sizeof(number));
 }
 
-/* An earlier release looks for a state beyond all instances, and so answers 0. */
 struct lead_answer lead_ask(struct store *st, uint32_t node, enum lead_question question,
 			    uint32_t successor)
 {
@@ -75,6 +71,7 @@ struct lead_answer lead_ask(struct store *st, uint32_t node, enum lead_question 
 	struct paxosnl_member member;
 	struct reply reply = { 0 };
 	uint64_t number;
+	uint8_t said;
 
 	if (node == st->group.node)
 		return answer_here(st, question, successor);
@@ -86,8 +83,9 @@ struct lead_answer lead_ask(struct store *st, uint32_t node, enum lead_question 
 			reply.error == -ECONNREFUSED ? SAID_CLOSED : SAID_NOTHING, reply.error,
 		};
 	number = be64toh(reply.number);
+	said = (uint8_t)number;
 	return (struct lead_answer){
-		.said = (uint8_t)number < SAID_FAILED ? (uint8_t)number : SAID_FAILED,
+		.said = said >= SAID_YES && said < SAID_FAILED ? said : SAID_FAILED,
 		.priority = (uint8_t)(number >> 8),
 		.rival = (uint8_t)(number >> 16),
 		.lacks_costs = number >> 24 & 1,

@@ -291,22 +291,21 @@ void status_answer_journal(struct transfer *t, struct store *st)
 	status_send(t, st, &s);
 }
 
-/* An earlier release looks for a state beyond all instances, and neither makes nor asks for one. */
 int status_ask(struct transfer *t, struct store *st)
 {
 	return transfer_greet(t, st) ? : transfer_want(t, st, LEAST_BIAS, WANT_STATUS);
 }
 
-/* Get one of the two answers of @node. Returns -EOPNOTSUPP if it runs an earlier release. */
+/* Get one of the two answers of @node. */
 int status_receive(struct transfer *t, uint32_t node, struct status *s)
 {
 	uint64_t length;
 	const int rc = transfer_get(t, &length, sizeof(length));
 
-	if (rc || !length)
-		return rc ? : -EOPNOTSUPP;
+	if (rc)
+		return rc;
 	length = be64toh(length);
-	if (length > sizeof(*s))
+	if (!length || length > sizeof(*s))
 		return -EPROTO;
 	return transfer_get(t, s, length) ? : status_decode(s, length) ? :
 	       s->node == node ? 0 : -ENXIO;

@@ -129,7 +129,7 @@ static int tcp_take_path(int fd, int family, const struct paxosnl_path *path)
 
 /*
  * Make a socket whose packets pass wherever the module's datagrams do. The handshake announces the
- * segment size, so it also binds a peer of an older release.
+ * segment size, so it binds the other end too.
  */
 static int tcp_socket(int family)
 {

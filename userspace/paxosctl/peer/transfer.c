@@ -33,7 +33,7 @@
 #define PATIENCE_START	11
 #define PATIENCE_MAX	119
 
-/* In &transfer_holdings.application. An earlier release takes it for 1. */
+/* In &transfer_holdings.application. */
 #define APPLICATION_QUARANTINED	2
 
 /* See &struct holdings. */
@@ -43,15 +43,15 @@ struct transfer_holdings {
 	uint64_t state;
 	uint64_t application;
 	uint64_t skipped;
-	uint64_t copy;
+	uint64_t fetched;
 	uint64_t durable;
 	uint64_t down;
-	uint64_t busy;
+	uint64_t busy;		/* 1 = busy; N + 1 = the save of instance N advances */
 	char service[PAXOSNL_NAME_MAX + 1];
 };
 
 struct transfer_copy {
-	uint64_t counts;
+	uint64_t instance;
 	uint64_t live;
 	uint64_t passed;
 	uint8_t identity[16];
@@ -189,12 +189,20 @@ int transfer_put_holdings(struct transfer *t, const struct holdings *h)
 {
 	const uint64_t length = htobe64(h->extended ? HAS_COPY : HAS_HOLDINGS);
 	struct transfer_copy copy = {
-		htobe64(h->copy_instance), htobe64(h->live), htobe64(h->passed),
+		.instance = htobe64(h->copy_instance),
+		.live = htobe64(h->live),
+		.passed = htobe64(h->passed),
 	};
 	struct transfer_holdings w = {
-		htobe64(h->trim), htobe64(h->prefix), htobe64(h->state), htobe64(h->application),
-		htobe64(h->skipped), htobe64(h->fetched), htobe64(h->durable), htobe64(h->down),
-		htobe64(h->saves ? h->saves + 1 : h->busy),
+		.trim = htobe64(h->trim),
+		.prefix = htobe64(h->prefix),
+		.state = htobe64(h->state),
+		.application = htobe64(h->application),
+		.skipped = htobe64(h->skipped),
+		.fetched = htobe64(h->fetched),
+		.durable = htobe64(h->durable),
+		.down = htobe64(h->down),
+		.busy = htobe64(h->saves ? h->saves + 1 : h->busy),
 	};
 
 	if (h->application && h->quarantined)
@@ -306,7 +314,7 @@ int transfer_greet(struct transfer *t, struct store *st)
 /* Read the source's reply to transfer_greet(), and send a &struct transfer_want. */
 int transfer_want(struct transfer *t, struct store *st, uint64_t least, uint64_t state)
 {
-	const struct transfer_want want = { htobe64(least), htobe64(state) };
+	const struct transfer_want want = { .least = htobe64(least), .state = htobe64(state) };
 
 	return transfer_read(t, t->key.nonces[1], sizeof(t->key.nonces[1])) ? :
 	       base_derive_key(st->nl, st->name, &t->key) ? :
@@ -376,23 +384,8 @@ int transfer_ask_move(struct transfer *t, struct store *st, const struct transfe
 		       transfer_get(t, &length, sizeof(length));
 
 	if (rc || length != HAS_HOLDINGS)
-		return rc ? : -EOPNOTSUPP;
+		return rc ? : -EPROTO;
 	return transfer_put(t, move, sizeof(*move)) ? : transfer_get(t, answer, sizeof(*answer));
-}
-
-/* An earlier release answers with the index of its state. */
-static int transfer_guess_holdings(struct transfer *t, uint64_t length, struct holdings *h)
-{
-	const struct transfer_request end = { 0, 0 };
-	struct snapshot s = { .fd = -1 };
-	int rc = transfer_get_index(t, length, &s);
-
-	if (!rc)
-		rc = transfer_put(t, &end, sizeof(end));
-	h->state = s.has_state ? s.instance : 0;
-	h->application = s.has_state;
-	snapshot_close(&s);
-	return rc == -ENODATA ? 0 : rc;
 }
 
 static int transfer_get_copy(struct transfer *t, struct holdings *h)
@@ -403,7 +396,7 @@ static int transfer_get_copy(struct transfer *t, struct holdings *h)
 	if (rc)
 		return rc;
 	h->extended = true;
-	h->copy_instance = be64toh(copy.counts);
+	h->copy_instance = be64toh(copy.instance);
 	h->live = copy.live;
 	h->passed = copy.passed;
 	memcpy(h->identity, copy.identity, sizeof(h->identity));
@@ -411,23 +404,31 @@ static int transfer_get_copy(struct transfer *t, struct holdings *h)
 	return 0;
 }
 
-/* Fields that the source does not tell stay as they are. */
-int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h)
+/* Get the answer to WANT_HOLDINGS. */
+int transfer_get_holdings(struct transfer *t, struct holdings *h)
 {
 	struct transfer_holdings w;
 	uint64_t length;
 	int rc = transfer_get(t, &length, sizeof(length));
 
 	if (!rc && be64toh(length) < HAS_COPY)
-		return quick ? -EOPNOTSUPP : transfer_guess_holdings(t, length, h);
+		return -EPROTO;
 	rc = rc ? : transfer_get(t, &w, sizeof(w));
 	if (rc)
 		return rc;
 	*h = (struct holdings){
-		be64toh(w.trim), be64toh(w.prefix), be64toh(w.state), w.application, w.skipped,
-		w.copy, w.durable, w.down, w.busy, w.busy ? be64toh(w.busy) - 1 : 0,
+		.trim = be64toh(w.trim),
+		.prefix = be64toh(w.prefix),
+		.state = be64toh(w.state),
+		.application = w.application,
+		.quarantined = be64toh(w.application) == APPLICATION_QUARANTINED,
+		.skipped = w.skipped,
+		.fetched = w.fetched,
+		.durable = w.durable,
+		.down = w.down,
+		.busy = w.busy,
+		.saves = w.busy ? be64toh(w.busy) - 1 : 0,
 	};
-	h->quarantined = be64toh(w.application) == APPLICATION_QUARANTINED;
 	memcpy(h->service, w.service, PAXOSNL_NAME_MAX);
 	return length == HAS_HOLDINGS ? 0 : transfer_get_copy(t, h);
 }
@@ -446,7 +447,7 @@ uint64_t transfer_round_trip(const struct transfer *t)
 static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first, uint64_t count,
 			  void *bytes)
 {
-	const struct transfer_request request = { htobe64(first), htobe64(count) };
+	const struct transfer_request request = { .first = htobe64(first), .count = htobe64(count) };
 	int rc = transfer_put(t, &request, sizeof(request));
 	uint64_t i;
 

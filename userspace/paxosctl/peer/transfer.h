@@ -94,7 +94,7 @@ struct transfer_moved {
 	uint32_t pad;
 };
 
-/* Values of &transfer_want.state, apart from 0 and 1. An earlier release may take each for 1. */
+/* Values of &transfer_want.state, apart from 0 and 1. */
 #define WANT_ANSWER	2	/* does the source know of an application? @least: an enum asking */
 #define WANT_HOLDINGS	3	/* what does it have? @least: one of HOLDINGS_* */
 #define WANT_START	4	/* the start of its log; @least has the receiver's log-size */
@@ -111,7 +111,7 @@ struct transfer_moved {
 /* Added to the source's store_retired(), which is the answer if the receiver's is lower. */
 #define RETIRED_BIAS	0x8000000000000000ull
 
-/* Added to @least, so that an earlier release finds no snapshot and asks for no save. */
+/* Added to @least in questions that ask for no snapshot, see Documentation/spec/storage.rst. */
 #define LEAST_BIAS	0x8000000000000000ull
 
 /* In place of an index's length: a &struct transfer_holdings or a move follows. */
@@ -139,9 +139,9 @@ enum asking {
 /* How much a source checks before it tells its holdings, see holdings_read(). */
 #define HOLDINGS_VERIFIED	0
 #define HOLDINGS_PROVEN		1
-#define HOLDINGS_QUICK		LEAST_BIAS	/* a helper of 0.2 causes -EOPNOTSUPP */
-#define HOLDINGS_COPY		(LEAST_BIAS + 1)	/* likewise; also tell of the copy */
-#define HOLDINGS_FETCH		(LEAST_BIAS + 2)	/* likewise; get a state if there is none */
+#define HOLDINGS_QUICK		LEAST_BIAS	/* do not verify the state */
+#define HOLDINGS_COPY		(LEAST_BIAS + 1)	/* also tell of the copy */
+#define HOLDINGS_FETCH		(LEAST_BIAS + 2)	/* also get a state if there is none */
 #define HOLDINGS_UNREAD		(LEAST_BIAS + 3)	/* like HOLDINGS_COPY, but verify nothing */
 
 int transfer_put(struct transfer *t, const void *bytes, size_t length);
@@ -160,7 +160,7 @@ int transfer_greet(struct transfer *t, struct store *st);
 int transfer_want(struct transfer *t, struct store *st, uint64_t least, uint64_t state);
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
 int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
-int transfer_get_holdings(struct transfer *t, bool quick, struct holdings *h);
+int transfer_get_holdings(struct transfer *t, struct holdings *h);
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer);
 uint64_t transfer_round_trip(const struct transfer *t);

@@ -99,7 +99,7 @@ static void retry(struct handover *h, enum handover_step obstacle, uint64_t at)
 
 void handover_target_said(struct handover *h, enum handover_said said, uint64_t now)
 {
-	h->unchecked = said == SAID_OLD || (said == SAID_CLOSED && !h->served);
+	h->unchecked = said == SAID_CLOSED && !h->served;
 	if (now >= h->deadline + ANSWER_LATE)
 		retry(h, HANDOVER_TARGET_SILENT, now);
 	else if (said == SAID_YES || h->unchecked)
@@ -138,8 +138,6 @@ void handover_leader_said(struct handover *h, enum handover_said said, uint64_t 
 	case SAID_YES:
 		note_attempt(h, true, now);
 		return retry(h, HANDOVER_OTHER_LEADS, now + pause_after_attempt(h));
-	case SAID_OLD:
-		return give_up(h, HANDOVER_LEADER_OLD);
 	case SAID_CLOSED:
 		return give_up(h, HANDOVER_LEADER_CLOSED);
 	case SAID_BEHIND:

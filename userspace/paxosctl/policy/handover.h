@@ -11,8 +11,7 @@
 
 /* A host's answer to a question. The numbers up to SAID_FAILED are on the wire. */
 enum handover_said {
-	SAID_OLD,		/* its release does not know the question */
-	SAID_YES,
+	SAID_YES = 1,
 	SAID_NO_CANDIDATE,
 	SAID_UNFIT,		/* it is being rebuilt, has no room, or its journal stalls */
 	SAID_NOT_LEADER,
@@ -38,7 +37,6 @@ enum handover_step {
 	HANDOVER_TARGET_CLOSED,
 	HANDOVER_TARGET_SILENT,
 	HANDOVER_NO_LEADER,
-	HANDOVER_LEADER_OLD,
 	HANDOVER_LEADER_CLOSED,
 	HANDOVER_OTHER_LEADS,	/* the leader has resigned, but another node has won */
 	/* The target may yet take over. */

@@ -16,15 +16,15 @@
  * @durable: that state is in the files of an application, which saves it on demand
  * @down: the application does not meet such a demand
  * @busy: see &application_state.busy
- * @saves: see &application_state.saves; release 0.3 does not tell
+ * @saves: see &application_state.saves
  * @service: its name
- * @extended: the fields below are valid; HOLDINGS_COPY and above get them, but not from release 0.3
+ * @extended: the fields below are valid; HOLDINGS_COPY and above get them
  * @copy_instance: instance of its copy, see trim_copy()
  * @live: see &trim_view.running
  * @passed: see trim_is_passed()
  * @identity: identity of its group
  * @incarnation: its incarnation
- * @quarantined: its application has durable positions, but a bad state; release 0.7 does not tell
+ * @quarantined: its application has durable positions, but a bad state
  */
 struct holdings {
 	uint64_t trim;

@@ -48,7 +48,7 @@ void rebuild_note_plan(struct rebuild *r, const struct trim_view *v, const struc
 
 /*
  * Does a node that has trimmed past its application need a state, whatever the members have?
- * Without a position, the application may have the library of 0.1, which never asks for one.
+ * Only an application that has reported a durable position lets its node stay without a state.
  */
 bool rebuild_needs_state(const struct rebuild_view *v)
 {

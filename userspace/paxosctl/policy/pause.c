@@ -36,7 +36,10 @@ void pause_forget(struct rebuild *r)
 	r->pause = (struct rebuild_pause){ .length = 0 };
 }
 
-/* Members of release 0.3 never show a copy, so only the loss of copies that were seen counts. */
+/*
+ * A group without a running store never has enough copies, see trim_may_rest(). Its attempts must
+ * back off too, so only the loss of copies that were seen counts.
+ */
 static bool has_lost_copies(const struct rebuild *r)
 {
 	const bool is_recent = r->counted_at > r->pause.sampled_at;

@@ -362,10 +362,10 @@ static void keep_after(struct rebuild *r, uint64_t instance, bool exact, uint64_
 	r->keep = a->instance ? : instance;
 }
 
-/* Would an application with durable positions save there? Release 0.3 only lets one guess. */
+/* Would an application with durable positions save there? */
 static bool can_save(const struct holdings *h)
 {
-	return !h->down && (h->extended ? h->live && !h->passed : h->durable);
+	return !h->down && h->live && !h->passed;
 }
 
 static bool is_save_overdue(const struct rebuild *r, uint64_t now)
@@ -437,7 +437,7 @@ static unsigned int take_refusal(struct rebuild *r, const struct rebuild_view *v
 static bool prefers_new_save(const struct rebuild *r, const struct rebuild_event *e, uint64_t now)
 {
 	const struct holdings *h = &e->has;
-	const bool can_save_later = h->extended && can_save(h) && e->instance < h->state;
+	const bool can_save_later = can_save(h) && e->instance < h->state;
 	const bool resumes = e->instance == r->fetching;
 
 	return can_save_later && !resumes && !r->attempt.repeated && rebuild_sees_writes(r, now);

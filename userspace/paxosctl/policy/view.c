@@ -54,7 +54,10 @@ struct holdings node_holdings(const struct node_facts *f)
 		.passed = trim_is_passed(&v), .quarantined = f->quarantine.state,
 	};
 
-	/* A helper of 0.3 would trim by a position that this node can no longer save. */
+	/*
+	 * This node has trimmed past the position, so it cannot save that state. A member would
+	 * take it for a second host, and a command would wait for the save for ever.
+	 */
 	if (h.durable && h.passed) {
 		h.state = 0;
 		h.durable = false;

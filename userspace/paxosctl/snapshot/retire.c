@@ -13,25 +13,6 @@
 
 #define RETIRE_TIMEOUT	15000	/* ms for the barrier, and for the entry */
 
-/* The helper of an earlier release would bring the application back. Returns an exit code. */
-static int retire_check_members(struct store *st)
-{
-	struct survey sv;
-	uint32_t i;
-
-	if (survey_begin(&sv, st))
-		return fail_kernel(st->nl, "group \"%s\"", st->name);
-	survey_ask(&sv, sv.up, false);
-	for_each_index(i, sv.up) {
-		if (sv.reply[i].error != -EOPNOTSUPP)
-			continue;
-		fail("node %u runs an earlier release, which cannot retire an application: upgrade it first",
-		     i + 1);
-		return EXIT_REFUSED;
-	}
-	return EXIT_DONE;
-}
-
 static int retire_group(struct store *st, uint64_t below)
 {
 	const int rc = retire_node(st, below);
@@ -98,7 +79,7 @@ int retire_run(struct ctl *ctl, int argc, char **argv)
 		return EXIT_REFUSED;
 	}
 	if (force)
-		return retire_check_members(&st) ? : retire_by_force(ctl, &st);
+		return retire_by_force(ctl, &st);
 	host = application_describe(&st, text);
 	if (host)
 		snprintf(node, sizeof(node), " %u", host);

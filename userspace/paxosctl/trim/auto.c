@@ -8,7 +8,7 @@
 #include "netlink/watch.h"
 #include "trim.h"
 
-/* ms for which a promise counts. The member may get another policy, or an earlier release. */
+/* ms for which a promise counts. The member may get another policy meanwhile. */
 #define AUTO_PROMISE	300000
 
 /* The members that know of an application, that know of none, and that will tell of a later one. */
@@ -75,7 +75,7 @@ static struct knowing auto_ask(struct survey *sv, uint64_t whom, enum asking ask
 			k.none_yet |= 1ull << i;
 		else if (answer > RETIRED_BIAS)
 			retire_node(sv->st, answer - RETIRED_BIAS);
-		else if (answer)	/* an earlier release sends the length of an index */
+		else if (answer)
 			k.one |= 1ull << i;
 		else
 			k.none |= 1ull << i;

@@ -55,18 +55,6 @@ static int ask_proof(struct store *st, const struct paxosnl_member *member, stru
 	return 0;
 }
 
-/* A helper of 0.2 closes the connection of a removed node. It had the log at the removal. */
-static bool copies_trusts_old(const struct copies *c, const struct paxosnl_member *member)
-{
-	struct paxosnl_member list[PAXOS_NODE_MAX] = { *member };
-	enum presence answer[PAXOS_NODE_MAX];
-
-	if (!member->has_heard || member->prefix < c->st.group.membership)
-		return false;
-	ask_presence(c->st.group.id, NULL, list, answer);
-	return *answer == PRESENCE_UNKNOWN;
-}
-
 /* Without a helper's answer, a HELLO tells of the log. An old one may be of a deleted node. */
 static bool copies_ask(struct copies *c, const struct paxosnl_member *member, struct holdings *h)
 {
@@ -78,10 +66,8 @@ static bool copies_ask(struct copies *c, const struct paxosnl_member *member, st
 	if (!error)
 		return true;
 	*h = (struct holdings){ .trim = member->trim, .prefix = member->prefix };
-	if (silent) {
-		h->prefix = MAX(h->prefix, c->heirs.end);
-		return (error == -ECONNRESET || error == -EPIPE) && copies_trusts_old(c, member);
-	}
+	if (silent)
+		return false;
 	h->skipped = c->purpose == FOR_ERASURE;
 	return c->purpose == FOR_REMOVAL || member->heard < now_ms() - c->began;
 }

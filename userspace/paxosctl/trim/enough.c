@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Before the voters change, or a host deletes its files, the voters that have trimmed past their
- * application get a state if too few copies would remain. The kernel gives votes by the log. P22
+ * Keeps enough copies of the application's state when the voters change, or a host deletes its
+ * files. The kernel lets a node vote once it has the log, even if it lacks the state. So if too few
+ * copies would remain, the voters that have trimmed past their application first fetch a state. P22
  */
-#include <errno.h>
 #include <poll.h>
 
 #include "policy/margin.h"
@@ -33,18 +33,17 @@ static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint
 
 	survey_begin(&sv, st);
 	sv.how = HOLDINGS_FETCH;
-	survey_ask(&sv, sv.up & fetch, false);
+	survey_ask(&sv, sv.up & fetch);
 	sv.how = HOLDINGS_COPY;
-	survey_ask(&sv, sv.up & ~sv.leaving, false);
+	survey_ask(&sv, sv.up & ~sv.leaving);
 	holdings_read(st, fetch >> self & 1 ? HOLDINGS_FETCH : HOLDINGS_COPY, &own);
 	*m = survey_members(&sv, own.copy_instance, own.live);
 	m->present = voters_after(&st->group, m->present, node, votes);
 	t.down = sv.voters & ~sv.up;
 	tally_add(&t, &own, m->present.nodes & 1ull << self);
-	/* A node may miss a question during its fetch. A helper of 0.2 passes nothing. */
+	/* A node that is busy with its fetch may not answer, and then still lacks the state. */
 	t.passed |= fetch & m->present.nodes & ~sv.answered & ~(1ull << self);
-	for_each_index(i, sv.asked & ~sv.answered)
-		t.silent |= (uint64_t)(sv.reply[i].error != -EOPNOTSUPP) << i;
+	t.silent = sv.asked & ~sv.answered;
 	for_each_index(i, sv.answered)
 		tally_add(&t, &sv.reply[i].has, m->present.nodes & 1ull << i);
 	return t;

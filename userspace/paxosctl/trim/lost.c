@@ -16,8 +16,7 @@ struct remedy state_find_remedy(struct store *st, const struct rebuild_view *v, 
 	survey_begin(&sv, st);
 	for_each_index(i, sv.up) {
 		/* A healthy node needs only the first answer. */
-		survey_ask(&sv, (missing || sv.asked ? sv.up : 1ull << i) & ~closed,
-			   missing || v->needs_snapshot);
+		survey_ask(&sv, (missing || sv.asked ? sv.up : 1ull << i) & ~closed);
 		m.asked |= 1ull << i;
 		m.has[i] = sv.answered >> i & 1 ? &sv.reply[i].has : NULL;
 		if (sv.member[i].state == PAXOS_STATE_VOTING && sv.member[i].counts)
@@ -38,7 +37,7 @@ bool state_lacks_source(struct store *st, uint64_t closed)
 	survey_begin(&sv, st);
 	if (st->group.needs_snapshot)
 		return !(sv.up & ~closed);
-	survey_ask(&sv, sv.up & ~closed, false);
+	survey_ask(&sv, sv.up & ~closed);
 	for_each_index(i, sv.asked)
 		if (sv.reply[i].error || (sv.reply[i].has.state && !sv.reply[i].has.fetched))
 			return false;

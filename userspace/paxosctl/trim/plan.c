@@ -27,7 +27,7 @@ struct trim_members plan_count(struct store *st, const struct trim_view *v, uint
 
 	survey_begin(&sv, st);
 	sv.how = HOLDINGS_COPY;
-	survey_ask(&sv, sv.up & ~closed, false);
+	survey_ask(&sv, sv.up & ~closed);
 	return plan_members(&sv, v);
 }
 
@@ -47,18 +47,14 @@ struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 	sv.up &= ~closed;
 	sv.how = trim_awaits_state(v) || v->kept ? HOLDINGS_COPY : HOLDINGS_UNREAD;
 	while (plan.action == TRIM_ASK) {
-		survey_ask(&sv, plan.ask, false);
+		survey_ask(&sv, plan.ask);
 		members = plan_members(&sv, v);
 		/* The answers are slow beside a transfer, and the log may not last for new ones. */
 		if (!view.filling && !watch_group(st->nl, st->name, &g))
 			view.filling = group_filling(&g);
 		plan = trim_plan(&view, &members, wish);
 	}
-	if (plan.reason < WHY_ALONE)
-		return plan;
-	survey_ask(&sv, sv.asked, true);
-	members = plan_members(&sv, v);
-	return trim_plan(&view, &members, wish);
+	return plan;
 }
 
 /* Make the plan's reason the error of the handle, and return that text. @s is the file of @v. */
@@ -161,7 +157,7 @@ static void cover_renew(struct store *st, uint64_t to)
 	if (store_view(st, &v, NULL) || v.file != FILE_STATE || v.instance >= to)
 		return;
 	survey_begin(&sv, st);
-	survey_ask(&sv, sv.up, true);
+	survey_ask(&sv, sv.up);
 	for_each_index(i, sv.answered)
 		if (sv.reply[i].has.state >= to &&
 		    !transfer_copy_state(st, &sv.member[i], to, UINT64_MAX))

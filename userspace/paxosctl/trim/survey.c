@@ -38,16 +38,12 @@ int survey_begin(struct survey *sv, struct store *st)
 	return rc;
 }
 
-/* No question is repeated. A helper of 0.2 answers only a caller that @insists, which is slow. */
-void survey_ask(struct survey *sv, uint64_t whom, bool insists)
+/* Ask those of @whom that this survey has not asked yet. */
+void survey_ask(struct survey *sv, uint64_t whom)
 {
-	uint64_t old = 0;
 	uint32_t i;
 
 	ask_all(sv->st, sv->member, whom & ~sv->asked, WANT_HOLDINGS, sv->how, sv->reply);
-	for_each_index(i, whom)
-		old |= (uint64_t)(insists && sv->reply[i].error == -EOPNOTSUPP) << i;
-	ask_all(sv->st, sv->member, old, WANT_HOLDINGS, HOLDINGS_VERIFIED, sv->reply);
 	sv->asked |= whom;
 	for_each_index(i, whom)
 		sv->answered |= (uint64_t)!sv->reply[i].error << i;

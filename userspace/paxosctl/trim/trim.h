@@ -27,7 +27,7 @@ struct survey {
 };
 
 int survey_begin(struct survey *sv, struct store *st);
-void survey_ask(struct survey *sv, uint64_t whom, bool insists);
+void survey_ask(struct survey *sv, uint64_t whom);
 struct trim_members survey_members(const struct survey *sv, uint64_t own, bool live);
 
 /* plan.c */
