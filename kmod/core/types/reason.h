@@ -47,7 +47,7 @@
 	X(FULL, "full", "the log is full")						\
 	X(POOL_EMPTY, "pool-empty", "no memory is free until the pool is refilled")	\
 	X(DIGEST, "digest", "its value does not match the digest")			\
-	X(UNWANTED, "unwanted", "this node does not need this fragment or answer")	\
+	X(UNWANTED, "unwanted", "this node has no use for this message")		\
 	X(DUPLICATE, "duplicate", "this node has already received it")			\
 	X(REPLAY, "replay", "its sequence number is repeated or too old")		\
 	X(AHEAD, "ahead", "earlier values of its sender have not arrived")		\
