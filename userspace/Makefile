@@ -134,7 +134,7 @@ $(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
 # The sandbox runs these files of the module, on the interfaces in sandbox/kernel.h.
 module_sources := $(wildcard $(addprefix $(top)/kmod/,core/*.c core/*/*.c netlink/*.c)) \
 	$(patsubst %,$(top)/kmod/%.c,free run \
-		$(addprefix control/,channel config follow lend owner submit) \
+		$(addprefix control/,channel config follow lend owner submit turn) \
 		$(addprefix output/,complete decided nlmsg notify) \
 		memory/memory group/group group/stats)
 node_objects := $(patsubst $(top)/%.c,$(build)/obj/nodes/%.o, \

@@ -3,7 +3,6 @@
 #include <linux/paxos_channel.h>
 #include <unistd.h>
 
-#include "control/turn.h"
 #include "sandbox.h"
 
 /**
@@ -11,12 +10,16 @@
  * @file: as the module sees it
  * @source: this end of the pair
  * @entry: in the list of all
+ * @users: references to @file
+ * @inode: inode number of the other end, by which a turn names its writer
  * @readable: the other end has a byte that no call was told to read
  */
 struct channel {
 	struct file file;
 	struct source source;
 	struct list_head entry;
+	unsigned int users;
+	int inode;
 	bool readable;
 };
 
@@ -27,16 +30,19 @@ static struct {
 		struct paxos_channel_call any;
 		struct paxos_channel_enter enter;
 		struct paxos_channel_read read;
+		struct paxos_channel_turn turn;
 		u8 bytes[SANDBOX_ARGUMENT_MAX + SANDBOX_BYTES_MAX +
 			 SANDBOX_VALUES_MAX * sizeof(struct paxos_channel_value)];
 	};
-	u64 out[SANDBOX_BYTES_MAX / sizeof(u64)];
+	u64 out[(SANDBOX_RUNS_MAX * sizeof(struct paxos_channel_run) + SANDBOX_BYTES_MAX) /
+		sizeof(u64)];
 } *call;
 
 static LIST_HEAD(channels);
 
 /* The program's end of the newest pair, until the reply takes it. */
 static int offer = -1;
+static int offer_inode;
 
 int channels_open(void)
 {
@@ -52,13 +58,38 @@ struct file *anon_inode_getfile(const char *name, const struct file_operations *
 	if (!ch)
 		return ERR_PTR(-ENOMEM);
 	ch->file = (struct file){ f_op, data };
+	ch->users = 1;
+	return &ch->file;
+}
+
+static struct channel *channel_find(int inode)
+{
+	struct channel *ch;
+
+	list_for_each_entry(ch, &channels, entry)
+		if (ch->inode == inode)
+			break;
+	return ch;
+}
+
+struct file *fget(int inode)
+{
+	struct channel *ch = channel_find(inode);
+
+	if (!ch)
+		return NULL;
+	ch->users++;
 	return &ch->file;
 }
 
 void fput(struct file *file)
 {
+	struct channel *ch = container_of(file, struct channel, file);
+
+	if (--ch->users)
+		return;
 	file->f_op->release(NULL, file);
-	free(container_of(file, struct channel, file));
+	free(ch);
 }
 
 int get_unused_fd_flags(int flags)
@@ -68,6 +99,7 @@ int get_unused_fd_flags(int flags)
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
 		return -errno;
 	offer = pair[1];
+	offer_inode = relay_inode(offer);
 	return pair[0];
 }
 
@@ -85,22 +117,21 @@ void put_unused_fd(int fd)
 	close(channel_take_offer());
 }
 
-/* A turn waits, and names a descriptor of the program. The library uses the single calls. */
-long paxos_turn(struct paxos_channel *ch, struct paxos_channel_turn *user)
+int channel_defer_wait(void)
 {
-	return -ENOTTY;
+	call->head.flags |= SANDBOX_WAITS;
+	return -ERESTARTSYS;
 }
 
-static int channel_ioctl(struct channel *ch)
+static int channel_ioctl(struct channel *ch, u32 request)
 {
-	return ch->file.f_op->unlocked_ioctl(&ch->file, call->head.request,
-					     (uintptr_t)call->bytes);
+	return ch->file.f_op->unlocked_ioctl(&ch->file, request, (uintptr_t)call->bytes);
 }
 
-/* @length bytes follow the argument. Returns 0 or a negative errno. */
-static int channel_place_values(struct paxos_channel_enter *e, size_t length)
+/* The @length bytes at @v follow the argument. Returns 0 or a negative errno. */
+static int channel_place_values(struct paxos_channel_enter *e, struct paxos_channel_value *v,
+				size_t length)
 {
-	struct paxos_channel_value *v = (void *)(e + 1);
 	size_t at = e->n_values * sizeof(*v);
 	u32 i;
 
@@ -116,6 +147,27 @@ static int channel_place_values(struct paxos_channel_enter *e, size_t length)
 	return at == length ? 0 : -EFAULT;
 }
 
+/* Like channel_run(), for a turn. */
+static int channel_turn(struct channel *ch, size_t length, size_t *used)
+{
+	struct paxos_channel_turn *t = &call->turn;
+	const size_t runs = t->enter.max_runs * sizeof(struct paxos_channel_run);
+	int rc = 0;
+
+	if (length < sizeof(*t) || t->enter.max_runs > SANDBOX_RUNS_MAX)
+		return -EINVAL;
+	t->call.text = (uintptr_t)call->head.why;
+	t->call.text_length = sizeof(call->head.why);
+	t->enter.runs = (uintptr_t)call->out;
+	t->read.entries = t->enter.runs + runs;
+	t->read.length = min(t->read.length, SANDBOX_BYTES_MAX);
+	if (t->parts & PAXOS_TURN_ENTER)
+		rc = channel_place_values(&t->enter, (void *)(t + 1), length - sizeof(*t));
+	rc = rc ? : channel_ioctl(ch, PAXOS_CHANNEL_TURN);
+	*used = rc ? 0 : runs + t->read.used;
+	return rc == -ERESTARTNOHAND ? 0 : rc;
+}
+
 /* Run the call, whose argument and values have @length bytes, and set the bytes *@used of @out. */
 static int channel_run(struct channel *ch, size_t length, size_t *used)
 {
@@ -125,6 +177,11 @@ static int channel_run(struct channel *ch, size_t length, size_t *used)
 	const u32 request = call->head.request;
 	int rc;
 
+	if (request == SANDBOX_TURN)
+		return channel_turn(ch, length, used);
+	/* In the module's form, a turn has addresses and a descriptor of the program. */
+	if (request == PAXOS_CHANNEL_TURN)
+		return -ENOTTY;
 	if (request == PAXOS_CHANNEL_ENTER) {
 		if (length < sizeof(*e))
 			return -EINVAL;
@@ -132,18 +189,19 @@ static int channel_run(struct channel *ch, size_t length, size_t *used)
 		e->text_length = sizeof(call->head.why);
 		e->runs = (uintptr_t)call->out;
 		e->max_runs = min(e->max_runs, SANDBOX_BYTES_MAX / run);
-		rc = channel_place_values(e, length - sizeof(*e)) ? : channel_ioctl(ch);
+		rc = channel_place_values(e, (void *)(e + 1), length - sizeof(*e)) ? :
+		     channel_ioctl(ch, request);
 		*used = rc ? 0 : e->n_runs * run;
 		return rc;
 	}
 	call->any.text = (uintptr_t)call->head.why;
 	call->any.text_length = sizeof(call->head.why);
 	if (request != PAXOS_CHANNEL_READ && request != PAXOS_CHANNEL_SKIM) {
-		rc = channel_ioctl(ch);
+		rc = channel_ioctl(ch, request);
 	} else {
 		call->read.entries = (uintptr_t)call->out;
-		call->read.length = min(read.length, sizeof(call->out));
-		rc = channel_ioctl(ch);
+		call->read.length = min(read.length, SANDBOX_BYTES_MAX);
+		rc = channel_ioctl(ch, request);
 		*used = rc ? 0 : call->read.used;
 		call->read.entries = read.entries;
 		call->read.length = read.length;
@@ -171,20 +229,47 @@ void channels_signal(void)
 		channel_signal(ch);
 }
 
+/* Returns true if the other end is readable although the channel has no news. */
+static bool channel_is_stale(struct channel *ch)
+{
+	return ch->readable && !channel_has_news(ch);
+}
+
+/* Get the writer of the present call, or NULL if it has none besides @ch. */
+static struct channel *channel_writer(struct channel *ch)
+{
+	struct channel *writer = NULL;
+
+	if (call->head.request == SANDBOX_TURN && call->turn.parts & PAXOS_TURN_ENTER)
+		writer = channel_find(call->turn.writer);
+	return writer == ch ? NULL : writer;
+}
+
 static void channel_answer(struct channel *ch, size_t length, int reply)
 {
 	struct iovec iov[] = {
 		{ &call->head, sizeof(call->head) }, { call->bytes, call->head.size },
 		{ call->out },
 	};
+	struct channel *writer = channel_writer(ch);
 	int passed;
 
+	call->head.flags = 0;
 	call->head.error = -channel_run(ch, length, &iov[2].iov_len);
 	channel_signal(ch);
-	call->head.stale = ch->readable && !channel_has_news(ch);
+	if (channel_is_stale(ch))
+		call->head.flags |= SANDBOX_STALE;
+	if (writer)
+		channel_signal(writer);
+	if (writer && channel_is_stale(writer))
+		call->head.flags |= SANDBOX_STALE_WRITER;
 	passed = channel_take_offer();
-	if (relay_send(reply, iov, ARRAY_SIZE(iov), passed, MSG_DONTWAIT) > 0 && call->head.stale)
-		ch->readable = false;
+	if (relay_send(reply, iov, ARRAY_SIZE(iov), passed, MSG_DONTWAIT) > 0) {
+		if (call->head.flags & SANDBOX_STALE)
+			ch->readable = false;
+		if (call->head.flags & SANDBOX_STALE_WRITER)
+			writer->readable = false;
+	}
 	if (passed >= 0)
 		close(passed);
 }
@@ -218,6 +303,7 @@ void fd_install(int fd, struct file *file)
 {
 	struct channel *ch = container_of(file, struct channel, file);
 
+	ch->inode = offer_inode;
 	ch->source = (struct source){ fd, channel_ready };
 	list_add(&ch->entry, &channels);
 	if (source_watch(&ch->source, EPOLLIN))

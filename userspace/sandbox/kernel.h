@@ -55,6 +55,7 @@ typedef int gfp_t;
 #define NSEC_PER_MSEC		1000000
 #define KTIME_MAX		INT64_MAX
 #define ERESTARTSYS		512
+#define ERESTARTNOHAND		514
 
 #define ERR_PTR(error)		((void *)(long)(error))
 #define PTR_ERR(p)		((long)(p))
@@ -116,11 +117,20 @@ struct page_frag {};
 #define rcu_assign_pointer	WRITE_ONCE
 #define RCU_INIT_POINTER	WRITE_ONCE
 
-/* No call waits. The loop polls each channel after each turn. */
+/*
+ * No call waits. A wait ends at once, as if by a signal, and the program waits in poll(). The loop
+ * polls each channel after each of its rounds.
+ */
+int channel_defer_wait(void);
+
+#define DECLARE_WAITQUEUE	NOTHING
+#define add_wait_queue		NOTHING
+#define remove_wait_queue	NOTHING
 #define init_waitqueue_head	NOTHING
 #define wq_has_sleeper(queue)	false
 #define wake_up_interruptible_poll	NOTHING
-#define wait_event_interruptible_hrtimeout(queue, condition, timeout)	0
+#define wait_event_interruptible_hrtimeout(queue, condition, timeout) \
+	((condition) ? 0 : channel_defer_wait())
 #define poll_wait		NOTHING
 
 struct work_struct {
@@ -336,6 +346,7 @@ struct file_operations {
 
 struct file *anon_inode_getfile(const char *name, const struct file_operations *f_op, void *data,
 				int flags);
+struct file *fget(int inode);
 void fput(struct file *file);
 int get_unused_fd_flags(int flags);
 void put_unused_fd(int fd);

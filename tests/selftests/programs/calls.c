@@ -6,13 +6,18 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/random.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "netlink/sandbox.h"
 #include "paxosnl.h"
 
 #define VALUES	600
@@ -28,6 +33,29 @@ static struct paxosnl_channel *ch;
 static uint64_t client, next = 1;
 static struct paxosnl *nl;
 static const char *group;
+static unsigned int turns, single_calls;
+
+/* The library reaches a channel of the module through this function. */
+int ioctl(int fd, unsigned long request, ...)
+{
+	va_list args;
+	void *arg;
+
+	va_start(args, request);
+	arg = va_arg(args, void *);
+	va_end(args);
+	++*(request == PAXOS_CHANNEL_TURN ? &turns : &single_calls);
+	return (int)syscall(SYS_ioctl, fd, request, arg);
+}
+
+/* Likewise, in a sandbox. */
+ssize_t sendmsg(int fd, const struct msghdr *msg, int flags)
+{
+	const struct sandbox_call *call = msg->msg_iov->iov_base;
+
+	++*(call->request == SANDBOX_TURN ? &turns : &single_calls);
+	return syscall(SYS_sendmsg, fd, msg, flags);
+}
 
 static struct paxos_channel_enter submission(uint32_t count)
 {
@@ -91,6 +119,13 @@ static void ignore(int number)
 	(void)number;
 }
 
+/* Send a signal after each @us microseconds, 0 = stop. */
+static void interrupt_every(long us)
+{
+	sigaction(SIGALRM, &(struct sigaction){ .sa_handler = ignore }, NULL);
+	setitimer(ITIMER_REAL, &(struct itimerval){ { 0, us }, { 0, us } }, NULL);
+}
+
 static void wait_ends_with_its_timeout_or_a_signal(void)
 {
 	struct paxos_channel_enter e = submission(0);
@@ -99,10 +134,117 @@ static void wait_ends_with_its_timeout_or_a_signal(void)
 	e.timeout = 20000000;
 	expect(!paxosnl_channel_enter(ch, &e) && !e.n_runs);
 	e.timeout = FOREVER;
-	sigaction(SIGALRM, &(struct sigaction){ .sa_handler = ignore }, NULL);
-	setitimer(ITIMER_REAL, &(struct itimerval){ { 0, 20000 }, { 0, 20000 } }, NULL);
+	interrupt_every(20000);
 	expect(paxosnl_channel_enter(ch, &e) == -EINTR);
-	setitimer(ITIMER_REAL, &(struct itimerval){ { 0, 0 }, { 0, 0 } }, NULL);
+	interrupt_every(0);
+}
+
+/* A turn that submits @count values to @ch, and waits. */
+static struct paxos_channel_turn turn_with(uint32_t count)
+{
+	struct paxos_channel_turn t = {
+		.call.size = sizeof(t), .parts = PAXOS_TURN_ENTER | PAXOS_TURN_STATUS,
+		.writer = paxosnl_channel_fd(ch), .timeout = FOREVER, .enter = submission(count),
+		.status.flags = PAXOS_CHANNEL_CLEAR,
+	};
+
+	t.enter.min_done = 0;
+	return t;
+}
+
+static int turn_on(struct paxosnl_channel *reader, struct paxos_channel_turn *t)
+{
+	return paxosnl_channel_call(reader, PAXOS_CHANNEL_TURN, &t->call);
+}
+
+static void turn_submits_waits_and_reads(struct paxosnl_channel *reader)
+{
+	struct pollfd p = { .fd = paxosnl_channel_fd(ch), .events = POLLIN };
+	struct paxos_channel_turn t = turn_with(0);
+	struct {
+		struct paxos_channel_entry head;
+		char bytes[8];
+	} entry;
+
+	t.timeout = 0;
+	expect(!turn_on(reader, &t));
+	const uint64_t instance = t.status.prefix + 1;
+
+	*values = (struct paxos_channel_value){ .addr = (uintptr_t)"turn", .length = 4 };
+	t = turn_with(1);
+	t.parts |= PAXOS_TURN_READ;
+	t.read = (struct paxos_channel_read){
+		.from = instance, .entries = (uintptr_t)&entry, .length = sizeof(entry),
+		.max_entries = 1,
+	};
+	expect(!turn_on(reader, &t) && !t.failed && t.enter.taken == 1 && t.enter.n_runs == 1);
+	expect(runs->sequence == next++ && runs->instance == instance && !poll(&p, 1, 0));
+	expect(t.status.prefix == instance && t.roster.leader && t.read.n_entries == 1);
+	expect(entry.head.instance == instance && !memcmp(entry.bytes, "turn", 4));
+	t = turn_with(0);
+	t.parts |= PAXOS_TURN_BARRIER;
+	expect(!turn_on(reader, &t) && !t.failed && t.barrier == 1);
+	expect(t.status.barrier == 1 && t.status.barrier_instance == instance);
+}
+
+static void idle_turn_ends_with_its_timeout_or_a_signal(struct paxosnl_channel *reader)
+{
+	struct paxos_channel_turn t = turn_with(0);
+
+	t.timeout = 20000000;
+	expect(!turn_on(reader, &t) && !t.failed && !t.enter.n_runs && t.status.prefix);
+	t.timeout = FOREVER;
+	interrupt_every(20000);
+	expect(turn_on(reader, &t) == -EINTR && !t.timeout);
+	interrupt_every(0);
+}
+
+static void bad_turns_get_a_text(struct paxosnl_channel *reader)
+{
+	struct paxos_channel_turn t = turn_with(1);
+
+	t.writer = STDOUT_FILENO;
+	expect(turn_on(reader, &t) == -EBADF && strstr(paxosnl_channel_error(reader), "writer"));
+	t.writer = paxosnl_channel_fd(reader);
+	expect(!turn_on(reader, &t) && t.failed == PAXOS_TURN_ENTER && t.error == EPERM);
+	expect(!t.enter.taken && strstr(paxosnl_channel_error(reader), "reading only"));
+}
+
+static void turns_work(void)
+{
+	struct paxosnl_channel *reader;
+
+	expect(!paxosnl_channel_open_rights(nl, group, PAXOS_CHANNEL_MAY_READ, &reader));
+	turn_submits_waits_and_reads(reader);
+	idle_turn_ends_with_its_timeout_or_a_signal(reader);
+	bad_turns_get_a_text(reader);
+	paxosnl_channel_close(reader);
+}
+
+static int count_cb(const struct paxosnl_entry *entry, void *count)
+{
+	(void)entry;
+	++*(unsigned int *)count;
+	return 0;
+}
+
+/* A handle that makes single calls works too, so only their number shows which loop it runs. */
+static void busy_handle_runs_on_turns(void)
+{
+	const struct paxosnl_application app = { .apply = count_cb, .topic = "turns" };
+	unsigned int applied = 0;
+	struct paxosnl_log *log;
+
+	expect(!paxosnl_log_open(&log, group) && !paxosnl_log_follow(log, &app, &applied));
+	expect(!paxosnl_log_append(log, "turns", "", 0, NULL) && !paxosnl_log_sync(log));
+	applied = 0;
+	turns = 0;
+	single_calls = 0;
+	for (unsigned int i = 1; i <= 100; i++)
+		expect(!paxosnl_log_append(log, "turns", "", 0, NULL) && !paxosnl_log_sync(log) &&
+		       applied == i);
+	expect(turns >= 200 && single_calls < 50);
+	paxosnl_log_close(log);
 }
 
 static void bad_calls_get_a_text(void)
@@ -177,6 +319,8 @@ int main(int argc, char **argv)
 	descriptor_is_readable_while_results_wait();
 	wait_ends_with_its_timeout_or_a_signal();
 	bad_calls_get_a_text();
+	turns_work();
+	busy_handle_runs_on_turns();
 	child_uses_a_passed_channel();
 	events_come_and_their_loss_is_told(argc > 2 ? 6000 : 1);
 	paxosnl_channel_close(ch);

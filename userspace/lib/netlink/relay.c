@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "nl.h"
@@ -53,14 +54,16 @@ ssize_t relay_receive(int fd, struct iovec *iov, size_t count, int *passed, int 
  * @head: its head, and then that of the reply
  * @sent: the parts of the call
  * @count: their number
- * @out: receives the runs or the entries
+ * @runs: receives the runs
+ * @entries: receives the entries
  * @passed: the descriptor of the reply, or -1
  */
 struct relay {
 	struct sandbox_call head;
 	struct iovec sent[PARTS + 1 + SANDBOX_VALUES_MAX];
 	size_t count;
-	struct iovec out;
+	struct iovec runs;
+	struct iovec entries;
 	int passed;
 };
 
@@ -70,14 +73,21 @@ static void relay_init(struct relay *r, unsigned int request, void *arg, uint32_
 	r->sent[0] = (struct iovec){ &r->head, sizeof(r->head) };
 	r->sent[1] = (struct iovec){ arg, size };
 	r->count = PARTS;
-	r->out = (struct iovec){ NULL, 0 };
+	r->runs = (struct iovec){ };
+	r->entries = (struct iovec){ };
 	r->passed = -1;
+}
+
+/* Make the descriptor of a channel unreadable. */
+static void relay_clear(int fd)
+{
+	recv(fd, &(char){ 0 }, 1, MSG_DONTWAIT);
 }
 
 /* Returns 0 or a negative errno. The end of the sandbox is the end of its groups. */
 static int relay_exchange(int fd, struct relay *r)
 {
-	struct iovec reply[] = { r->sent[0], r->sent[1], r->out };
+	struct iovec reply[] = { r->sent[0], r->sent[1], r->runs, r->entries };
 	int pair[2], error;
 	ssize_t n;
 
@@ -94,8 +104,8 @@ static int relay_exchange(int fd, struct relay *r)
 	close(pair[0]);
 	if (n <= 0)
 		return error == EPIPE || error == ECONNRESET ? -ENODEV : -error;
-	if (r->head.stale)
-		recv(fd, &(char){ 0 }, 1, MSG_DONTWAIT);
+	if (r->head.flags & SANDBOX_STALE)
+		relay_clear(fd);
 	return -(int)r->head.error;
 }
 
@@ -140,7 +150,7 @@ static int relay_enter_once(int fd, struct paxos_channel_enter *e, bool submits)
 	}
 	part.max_runs = MIN(e->max_runs - e->n_runs, (uint32_t)(SANDBOX_BYTES_MAX / sizeof(*runs)));
 	part.min_done = e->max_runs ? 0 : e->min_done;
-	r.out = (struct iovec){ runs ? runs + e->n_runs : NULL, part.max_runs * sizeof(*runs) };
+	r.runs = (struct iovec){ runs ? runs + e->n_runs : NULL, part.max_runs * sizeof(*runs) };
 	rc = relay_exchange(fd, &r);
 	relay_tell(&r, e->text, e->text_length);
 	if (rc)
@@ -188,6 +198,110 @@ static int relay_enter(int fd, struct paxos_channel_enter *e)
 	return e->taken || e->n_runs ? 0 : rc;
 }
 
+/* Get the number by which the sandbox knows the channel @fd, 0 = it is no socket. */
+int relay_inode(int fd)
+{
+	struct stat st;
+
+	return fstat(fd, &st) || !S_ISSOCK(st.st_mode) ? 0 : (int)st.st_ino;
+}
+
+/* Run the turn @part without waiting, and add its results to @t. */
+static int relay_turn_once(int fd, struct paxos_channel_turn part, struct paxos_channel_turn *t,
+			   bool *waits)
+{
+	const bool enters = part.parts & PAXOS_TURN_ENTER;
+	struct paxos_channel_enter *e = &part.enter;
+	struct relay r;
+	int rc;
+
+	relay_init(&r, SANDBOX_TURN, &part, sizeof(part));
+	part.writer = enters ? relay_inode(t->writer) : 0;
+	if (enters && e->n_values && e->values && e->kind != PAXOS_KIND_CLOSE) {
+		relay_add_values(&r, e);
+		/* A turn does not wait if a value was not taken. */
+		if (e->n_values < t->enter.n_values)
+			part.timeout = 0;
+	}
+	e->max_runs = enters ? MIN(e->max_runs, SANDBOX_RUNS_MAX) : 0;
+	r.runs = (struct iovec){
+		(void *)(uintptr_t)e->runs, e->max_runs * sizeof(struct paxos_channel_run),
+	};
+	if (part.parts & PAXOS_TURN_READ)
+		r.entries = (struct iovec){ (void *)(uintptr_t)t->read.entries, t->read.length };
+	rc = relay_exchange(fd, &r);
+	if (r.head.flags & SANDBOX_STALE_WRITER)
+		relay_clear(t->writer);
+	relay_tell(&r, t->call.text, t->call.text_length);
+	*waits = r.head.flags & SANDBOX_WAITS;
+	if (rc)
+		return rc;
+	t->enter.taken += e->taken;
+	t->enter.n_runs = e->n_runs;
+	t->barrier += part.barrier;
+	t->status = part.status;
+	t->roster = part.roster;
+	part.read.entries = t->read.entries;
+	part.read.length = t->read.length;
+	t->read = part.read;
+	t->failed = part.failed;
+	t->error = part.error;
+	return 0;
+}
+
+/* Wait for the two channels of a turn, at most until @end. Returns 0 or a negative errno. */
+static int relay_wait(struct pollfd fds[2], uint64_t end)
+{
+	const uint64_t now = nl_now(), left = end > now ? (end - now + 999) / 1000 : 0;
+
+	/* The last wait has found no work, so something else keeps a descriptor readable. */
+	if ((fds[0].revents || fds[1].revents) && poll(NULL, 0, 1))
+		return -errno;
+	return poll(fds, 2, (int)MIN(left, 1000)) < 0 ? -errno : 0;
+}
+
+/* The module's code decides whether the turn waits. The caller then does that in poll(). */
+static int relay_turn(int fd, struct paxos_channel_turn *t)
+{
+	struct pollfd fds[] = { { .fd = fd, .events = POLLIN }, { .fd = -1, .events = POLLIN } };
+	struct paxos_channel_turn rest;
+	uint64_t end;
+	bool waits;
+	int rc;
+
+	if (t->call.size != sizeof(*t))
+		return -EINVAL;
+	if (t->parts & PAXOS_TURN_ENTER)
+		fds[1].fd = t->writer;
+	end = nl_now() + t->timeout / 1000;
+	t->enter.taken = 0;
+	t->barrier = 0;
+	rest = *t;
+	while (!(rc = relay_turn_once(fd, rest, t, &waits)) && waits) {
+		rest.enter.n_values = 0;
+		rest.parts &= ~(uint32_t)PAXOS_TURN_BARRIER;
+		rc = relay_wait(fds, end);
+		if (rc && !t->enter.taken && !t->barrier) {
+			t->timeout = 0;
+			return rc;
+		}
+		if (rc || nl_now() >= end)
+			rest.timeout = 0;
+	}
+	if (!t->enter.taken && !t->barrier)
+		return rc;
+	/* The caller must learn of the effect, or it would report a taken value as refused. */
+	if (rc) {
+		t->failed = rest.parts;
+		t->error = (uint32_t)-rc;
+	}
+	if (t->enter.taken)
+		t->failed &= ~(uint32_t)PAXOS_TURN_ENTER;
+	if (!t->failed)
+		t->error = 0;
+	return 0;
+}
+
 /* Like ioctl() on a channel of the module, but returns 0 or a negative errno. */
 int relay_ioctl(int fd, unsigned int request, void *arg)
 {
@@ -199,12 +313,14 @@ int relay_ioctl(int fd, unsigned int request, void *arg)
 
 	if (request == PAXOS_CHANNEL_ENTER)
 		return relay_enter(fd, arg);
+	if (request == PAXOS_CHANNEL_TURN)
+		return relay_turn(fd, arg);
 	relay_init(&r, request, arg,
 		   call->size > SANDBOX_ARGUMENT_MAX || call->size < sizeof(*call) ? sizeof(*call) :
 										     call->size);
 	if ((request == PAXOS_CHANNEL_READ || request == PAXOS_CHANNEL_SKIM) &&
 	    r.head.size >= sizeof(*read))
-		r.out = (struct iovec){ (void *)(uintptr_t)read->entries, read->length };
+		r.entries = (struct iovec){ (void *)(uintptr_t)read->entries, read->length };
 	rc = relay_exchange(fd, &r);
 	relay_tell(&r, call->text, call->text_length);
 	if (rc || request != PAXOS_CHANNEL_OPEN)

@@ -46,21 +46,33 @@ enum sandbox_op {
 #define SANDBOX_ARGUMENT_MAX	4096
 #define SANDBOX_VALUES_MAX	256
 #define SANDBOX_BYTES_MAX	(4 * PAXOS_VALUE_MAX)
+#define SANDBOX_RUNS_MAX	256	/* of a turn */
+
+/*
+ * The request for PAXOS_CHANNEL_TURN. Its field "writer" has the inode number of the program's
+ * descriptor. The reply has room for "max_runs" runs, and then the entries.
+ */
+#define SANDBOX_TURN		1
+
+/* Flags of a reply. With "stale", the caller must read the byte that makes a channel readable. */
+#define SANDBOX_STALE		1
+#define SANDBOX_STALE_WRITER	2	/* the writer of the turn */
+#define SANDBOX_WAITS		4	/* the turn has no work yet: wait, and repeat its rest */
 
 /**
  * struct sandbox_call - the head of a call on a channel, and of its reply
- * @request: as for ioctl()
- * @size: size of the argument, which follows. After it, a call of PAXOS_CHANNEL_ENTER has the array
- *	of values and then their bytes. A reply has the runs or the entries.
+ * @request: as for ioctl(), or SANDBOX_TURN
+ * @size: size of the argument, which follows. After it, a call that submits has the array of values
+ *	and then their bytes. A reply has the runs or the entries.
  * @error: in the reply, a positive errno or 0
- * @stale: in the reply, the caller must read the byte that has made the channel readable
+ * @flags: in the reply, SANDBOX_STALE, SANDBOX_STALE_WRITER and SANDBOX_WAITS
  * @why: in the reply, the text of the call
  */
 struct sandbox_call {
 	uint32_t request;
 	uint32_t size;
 	uint32_t error;
-	uint32_t stale;
+	uint32_t flags;
 	char why[256];
 };
 
@@ -79,6 +91,7 @@ int sandbox_ask(struct paxosnl *nl, enum sandbox_op op, uint32_t number);
 
 ssize_t relay_send(int fd, struct iovec *iov, size_t count, int passed, int flags);
 ssize_t relay_receive(int fd, struct iovec *iov, size_t count, int *passed, int flags);
+int relay_inode(int fd);
 int relay_ioctl(int fd, unsigned int request, void *arg);
 bool relay_may_be_channel(int fd);
 
