@@ -645,8 +645,4 @@ enum {
 #define PAXOS_MCGRP_DECIDED	"decided"
 #define PAXOS_MCGRP_EVENTS	"events"
 
-/* Names that an earlier release used. */
-#define PAXOS_STATE_MUTE	PAXOS_STATE_NON_VOTING
-#define PAXOS_REFUSAL_MUTE	PAXOS_REFUSAL_NON_VOTING
-
 #endif /* _UAPI_LINUX_PAXOS_H */

@@ -154,8 +154,6 @@ u32 paxos_bootstrap_cause(const struct paxos_core *core)
  * paxos_bootstrap_why_not - get the reason why this node may not propose
  * @core: the group
  *
- * The tools up to 0.3 search these texts, for the words in userspace/lib/netlink/group.c.
- *
  * Return: a constant text, or NULL if this node may propose.
  */
 const char *paxos_bootstrap_why_not(const struct paxos_core *core)

@@ -30,9 +30,6 @@ static void leader_print(struct ctl *ctl, const struct paxosnl_leader *leader)
 	print_number(p, "first", "leads from instance", leader->first);
 	print_number(p, "next", ", next instance", leader->next);
 	print_number(p, "heartbeats", ", heartbeats", leader->number);
-	/* An earlier release had this name for the field. */
-	if (p->json)
-		print_number(p, "number", NULL, leader->number);
 	print_ago(p, "quorum", ", a quorum last answered", leader->quorum);
 }
 

@@ -38,18 +38,6 @@ static const char * const headings[COUNTER_CLASSES] = {
 	[COUNTER_FAULT] = "signs of a fault:",
 };
 
-/* JSON also has these counters under the names that an earlier release used. */
-static const struct {
-	const char *name;
-	const char *old;
-} renamed[] = {
-	{ "in-fragment", "in-part" },
-	{ "out-fragment", "out-part" },
-	{ "in-liveness", "in-pulses" },
-	{ "out-liveness", "out-pulses" },
-	{ "drop-non-voting", "drop-mute" },
-};
-
 static void stats_print_class(struct stats *stats, enum counter_class class)
 {
 	struct print *p = &stats->ctl->print;
@@ -105,7 +93,6 @@ static int stats_cb(const struct paxosnl_counter *counter, void *data)
 	const char *group = counter->group ? counter->group : "";
 	struct stats *stats = data;
 	struct print *p = &stats->ctl->print;
-	size_t i;
 
 	if (stats->begun && strcmp(stats->group, group))
 		stats_end(stats);
@@ -126,9 +113,6 @@ static int stats_cb(const struct paxosnl_counter *counter, void *data)
 		return 0;
 	print_break(p);
 	print_number(p, counter->name, counter->name, counter->value);
-	for (i = 0; i < ARRAY_SIZE(renamed) && p->json; i++)
-		if (!strcmp(counter->name, renamed[i].name))
-			print_number(p, renamed[i].old, NULL, counter->value);
 	return 0;
 }
 
