@@ -56,7 +56,7 @@ static uint64_t backup_offset(const struct backup *b, enum backup_part part)
 }
 
 /* The checksum comes first, so that a flipped bit in the version is reported as damage. */
-static int backup_check_sum(struct backup *b, uint64_t size)
+[[nodiscard]] static int backup_check_sum(struct backup *b, uint64_t size)
 {
 	uint8_t bytes[65536], sum[SNAPSHOT_SUM];
 	crypto_generichash_state hash;
@@ -249,7 +249,7 @@ static int replay_cb(const struct paxosnl_entry *entry, void *data)
 }
 
 /* This finds what the checksum cannot: a value that was damaged in the memory of the node. */
-static int backup_check_log(struct backup *b)
+[[nodiscard]] static int backup_check_log(struct backup *b)
 {
 	const struct paxos_base *start = &b->trailer.start_base;
 	struct replay r = { b, be64toh(start->instance), be64toh(start->hash) };

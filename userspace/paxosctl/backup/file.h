@@ -99,11 +99,11 @@ struct backup {
 	struct backup_fold fold;
 };
 
-int backup_open(struct backup *b, const char *path, const char *name);
+[[nodiscard]] int backup_open(struct backup *b, const char *path, const char *name);
 [[nodiscard]] int backup_open_named(struct backup *b, const char *path, bool force);
-int backup_peek(struct backup *b, const char *path);
+[[nodiscard]] int backup_peek(struct backup *b, const char *path);
 void backup_close(struct backup *b);
-int backup_each(struct backup *b, paxosnl_entry_cb cb, void *data);
+[[nodiscard]] int backup_each(struct backup *b, paxosnl_entry_cb cb, void *data);
 void backup_warn(const struct backup *b);
 void backup_print(struct print *p, const struct backup *b);
 
@@ -121,6 +121,6 @@ int backup_restore(struct ctl *ctl, int argc, char **argv);
 
 /* load.c */
 
-int backup_load(struct backup *b, uint32_t node, const char *journal, uint64_t jump);
+[[nodiscard]] int backup_load(struct backup *b, uint32_t node, const char *journal, uint64_t jump);
 
 #endif /* PAXOSCTL_BACKUP_FILE_H */

@@ -66,7 +66,7 @@ static int save_fail(const struct save *s)
 	return fail("cannot write \"%s\": %s", s->path, strerror(errno));
 }
 
-static int save_write(struct save *s, const void *bytes, size_t length)
+[[nodiscard]] static int save_write(struct save *s, const void *bytes, size_t length)
 {
 	if (stop_asked())
 		return fail("interrupted: \"%s\" is unchanged", s->path);
@@ -76,6 +76,7 @@ static int save_write(struct save *s, const void *bytes, size_t length)
 	return fwrite(bytes, 1, length, s->file) == length ? EXIT_DONE : save_fail(s);
 }
 
+[[nodiscard]]
 static int save_part(struct save *s, enum backup_part part, const void *bytes, size_t length)
 {
 	s->trailer.length[part] = htobe64(be64toh(s->trailer.length[part]) + length);
@@ -101,7 +102,7 @@ static int save_entry_cb(const struct paxosnl_entry *entry, void *data)
 	       save_part(s, BACKUP_ENTRIES, entry->value, entry->length);
 }
 
-static int save_entries(struct save *s, uint64_t start, uint64_t end)
+[[nodiscard]] static int save_entries(struct save *s, uint64_t start, uint64_t end)
 {
 	int rc = base_get(s->st.nl, s->st.name, end, &s->trailer.base);
 
@@ -128,7 +129,7 @@ static void save_no_entries(struct save *s, const struct snapshot *snapshot)
 	s->trailer.instance = s->trailer.start;
 }
 
-static int save_snapshot(struct save *s, enum backup_part part, struct snapshot *from)
+[[nodiscard]] static int save_snapshot(struct save *s, enum backup_part part, struct snapshot *from)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
 	int rc = EXIT_DONE, error;
@@ -149,7 +150,7 @@ static int save_snapshot(struct save *s, enum backup_part part, struct snapshot 
 	return rc || !from->base ? rc : save_part(s, part, from->index, from->index_length);
 }
 
-static int save_group(struct save *s)
+[[nodiscard]] static int save_group(struct save *s)
 {
 	size_t length = 0;
 	char *text = NULL;
@@ -166,7 +167,7 @@ static int save_group(struct save *s)
 	return rc;
 }
 
-static int save_end(struct save *s)
+[[nodiscard]] static int save_end(struct save *s)
 {
 	uint8_t sum[SNAPSHOT_SUM];
 	const int rc = save_write(s, &s->trailer, sizeof(s->trailer));
@@ -308,7 +309,7 @@ static int save_try(struct save *s)
 	return rc;
 }
 
-static int save_rename(struct save *s, const char *path)
+[[nodiscard]] static int save_rename(struct save *s, const char *path)
 {
 	char copy[PATH_MAX];
 
@@ -337,7 +338,7 @@ static void save_warn_omitted(const struct save *s, struct backup *b)
 	paxosnl_sessions_close(t);
 }
 
-static int save_finish(struct save *s)
+[[nodiscard]] static int save_finish(struct save *s)
 {
 	char path[PATH_MAX];
 	struct backup b;

@@ -7,12 +7,13 @@
 
 /* target.c; these return an exit code */
 
-int target_check(const char *path);
-int target_open_draft(const char *path, char draft[PATH_MAX], FILE **file);
+[[nodiscard]] int target_check(const char *path);
+[[nodiscard]] int target_open_draft(const char *path, char draft[PATH_MAX], FILE **file);
 int target_choose(struct store *st, const struct backup *new, char path[PATH_MAX]);
 
 /* better.c */
 
+[[nodiscard]]
 bool backup_may_replace(struct store *st, const struct backup *new, const char *path, bool quiet);
 void backup_warn_unasked(struct store *st);
 

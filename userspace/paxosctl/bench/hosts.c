@@ -41,7 +41,7 @@ static void ask_host(const char *group, uint32_t node)
 	answer = (struct host_answer){ node, status.write_time, transfer_round_trip(&t) };
 	/* A helper reports a connection that ends before its second answer. */
 	if (write(ANSWER_FD, &answer, sizeof(answer)) == sizeof(answer))
-		status_receive(&t, node, &status);
+		(void)status_receive(&t, node, &status);
 }
 
 /* A question may hang. Its process keeps only @answers, so no reader of the output waits for it. */

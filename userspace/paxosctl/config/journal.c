@@ -62,7 +62,7 @@ static int journal_read(struct paxos_disk *disk, uint64_t block, uint32_t n, con
 	return done < 0 ? -errno : done == n * BLOCK ? 0 : -EIO;
 }
 
-static int journal_write(const struct journal *j, uint64_t block, uint64_t n)
+[[nodiscard]] static int journal_write(const struct journal *j, uint64_t block, uint64_t n)
 {
 	const ssize_t done = pwrite(j->fd, buffer, n * BLOCK, (off_t)(block * BLOCK));
 

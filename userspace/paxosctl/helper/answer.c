@@ -105,7 +105,7 @@ static int answer_offer(struct transfer *t, struct store *st, const struct trans
 }
 
 /* The receiver closes the connection when it has a position, or needs the entries no longer. P22 */
-static int answer_send(struct transfer *t, struct store *st, struct snapshot *s)
+[[nodiscard]] static int answer_send(struct transfer *t, struct store *st, struct snapshot *s)
 {
 	const bool keeps = s->has_state && store_has_position(st);
 	const int lock = keeps ? store_keep_after(st, s->instance, true) : -1;

@@ -169,7 +169,7 @@ static struct rebuild_event step_act(struct helper *h, unsigned int actions,
 		store_ask_save(&h->st);
 	/* If that fails, the source does not save, and a later search tries again. */
 	if (actions & DO_APPEND)
-		submit_unseen(&h->st);
+		(void)submit_unseen(&h->st);
 	rc = actions & DO_ASK ? child_begin(h) : 0;
 	return (struct rebuild_event){ rc ? EVENT_ANSWERED : EVENT_NONE, .error = rc };
 }

@@ -263,6 +263,7 @@ int ask_one(struct store *st, const struct paxosnl_member *member, uint64_t how,
 }
 
 /* The helper may be writing "partial", so use another file. */
+[[nodiscard]]
 static int copy_state(struct store *st, const struct paxosnl_member *member, uint64_t least,
 		      uint64_t most)
 {

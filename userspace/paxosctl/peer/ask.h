@@ -45,6 +45,7 @@ int ask_one(struct store *st, const struct paxosnl_member *member, uint64_t how,
  * Make the member's state this node's snapshot, if its instance is from @least to @most. Returns 0
  * or a negative errno. It prints an error only if the member's application is down.
  */
+[[nodiscard]]
 int transfer_copy_state(struct store *st, const struct paxosnl_member *member, uint64_t least,
 			uint64_t most);
 

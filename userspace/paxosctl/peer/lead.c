@@ -61,7 +61,7 @@ void lead_answer(struct transfer *t, struct store *st, uint64_t least)
 	const uint64_t number = htobe64(a.said | (uint64_t)a.priority << 8 |
 					(uint64_t)a.rival << 16 | (uint64_t)a.lacks_costs << 24);
 
-	transfer_put(t, &number, sizeof(number));
+	(void)transfer_put(t, &number, sizeof(number));
 }
 
 struct lead_answer lead_ask(struct store *st, uint32_t node, enum lead_question question,

@@ -14,6 +14,7 @@ struct record_head {
 
 void record_seal(const struct transfer_key *key, uint64_t number, struct record_head *head,
 		 void *to, const void *from, size_t length);
+[[nodiscard]]
 bool record_open(const struct transfer_key *key, uint64_t number, const struct record_head *head,
 		 void *bytes, size_t length);
 

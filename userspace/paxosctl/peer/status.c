@@ -242,7 +242,7 @@ void status_set_service(pid_t pid)
 	service = pid;
 }
 
-static int status_send(struct transfer *t, const struct store *st, struct status *s)
+[[nodiscard]] static int status_send(struct transfer *t, const struct store *st, struct status *s)
 {
 	uint64_t length;
 
@@ -266,7 +266,7 @@ void status_answer(struct transfer *t, struct store *st)
 		status_load(st->name, &s, asked);
 	} while (checks && s.age && now_ms() < asked + CHECK_WAIT &&
 		 !poll(&(struct pollfd){ t->fd, POLLIN }, 1, CHECK_PAUSE));
-	status_send(t, st, &s);
+	(void)status_send(t, st, &s);
 }
 
 /* The checks of the members ask this, so a check for the answer would make them ask for ever. */
@@ -288,7 +288,7 @@ void status_answer_journal(struct transfer *t, struct store *st)
 		snprintf(f.id, sizeof(f.id), "%s", told_by[k].id);
 		status_add(&s, &f);
 	}
-	status_send(t, st, &s);
+	(void)status_send(t, st, &s);
 }
 
 int status_ask(struct transfer *t, struct store *st)

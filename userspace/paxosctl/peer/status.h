@@ -44,7 +44,7 @@ void make_printable(char *text, size_t size);
 void status_add(struct status *s, const struct status_finding *f);
 bool status_same_finding(const struct status_finding *a, const struct status_finding *b);
 size_t status_encode(struct status *s);
-int status_decode(struct status *s, size_t length);
+[[nodiscard]] int status_decode(struct status *s, size_t length);
 
 void status_describe(const struct paxosnl_group *g, struct status *s);
 void status_store(const char *group, struct status *s, uint64_t began);
@@ -57,7 +57,7 @@ uint32_t status_own_journal(const struct paxosnl *nl, const char *name,
 void status_set_service(pid_t pid);
 void status_answer(struct transfer *t, struct store *st);
 void status_answer_journal(struct transfer *t, struct store *st);
-int status_ask(struct transfer *t, struct store *st);
-int status_receive(struct transfer *t, uint32_t node, struct status *s);
+[[nodiscard]] int status_ask(struct transfer *t, struct store *st);
+[[nodiscard]] int status_receive(struct transfer *t, uint32_t node, struct status *s);
 
 #endif /* PAXOSCTL_STATUS_H */

@@ -89,6 +89,7 @@ int transfer_read(struct transfer *t, void *bytes, size_t length)
 	return 0;
 }
 
+[[nodiscard]]
 static int transfer_write(struct transfer *t, const void *bytes, size_t length, int flags)
 {
 	size_t done;
@@ -129,6 +130,7 @@ static void transfer_tag(struct transfer *t, bool from_source, const void *bytes
 	crypto_generichash_final(&state, tag, TRANSFER_TAG);
 }
 
+[[nodiscard]]
 static int transfer_put_record(struct transfer *t, const void *bytes, size_t length, size_t sent)
 {
 	struct record_head *head = malloc(sizeof(*head) + length);
@@ -142,7 +144,7 @@ static int transfer_put_record(struct transfer *t, const void *bytes, size_t len
 	return rc;
 }
 
-static int transfer_get_record(struct transfer *t, void *bytes, size_t length)
+[[nodiscard]] static int transfer_get_record(struct transfer *t, void *bytes, size_t length)
 {
 	struct record_head head;
 	const int rc = transfer_read(t, &head, sizeof(head)) ? : transfer_read(t, bytes, length);
@@ -169,7 +171,7 @@ int transfer_put(struct transfer *t, const void *bytes, size_t length)
 }
 
 /* Read and verify the tag that follows the message in @bytes. */
-static int transfer_check(struct transfer *t, const void *bytes, size_t length)
+[[nodiscard]] static int transfer_check(struct transfer *t, const void *bytes, size_t length)
 {
 	uint8_t tag[TRANSFER_TAG], expected[TRANSFER_TAG];
 	const int rc = transfer_read(t, tag, sizeof(tag));
@@ -224,6 +226,7 @@ int transfer_check_form(const struct transfer *t, struct store *st)
 	return rc == -EPROTONOSUPPORT ? rc : 0;
 }
 
+[[nodiscard]]
 static int transfer_put_block(struct transfer *t, struct store *st, const void *bytes,
 			      size_t length)
 {
@@ -444,6 +447,7 @@ uint64_t transfer_round_trip(const struct transfer *t)
 }
 
 /* Get @count blocks from the source, beginning with block @first. @bytes is room for one block. */
+[[nodiscard]]
 static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first, uint64_t count,
 			  void *bytes)
 {
@@ -483,7 +487,7 @@ static int transfer_has_block(struct snapshot *s, const struct snapshot *old, ui
 }
 
 /* After a failed flush any block of the file may be lost, so empty the file. */
-static int transfer_flush(struct snapshot *s)
+[[nodiscard]] static int transfer_flush(struct snapshot *s)
 {
 	const int rc = fdatasync(s->fd) ? -errno : 0;
 
@@ -495,6 +499,7 @@ static int transfer_flush(struct snapshot *s)
  * round trip is long: one block, plus one for each ms of the round trip. On a fast link, ask for
  * more still, so that the two hosts work at the same time.
  */
+[[nodiscard]]
 static int transfer_fill(struct transfer *t, struct store *st, struct snapshot *s,
 			 const struct snapshot *old)
 {
@@ -531,7 +536,7 @@ static int transfer_fill(struct transfer *t, struct store *st, struct snapshot *
 /* Tell the source that this node needs no further block. An error does not matter any more. */
 void transfer_end(struct transfer *t)
 {
-	transfer_fetch(t, NULL, 0, 0, NULL);
+	(void)transfer_fetch(t, NULL, 0, 0, NULL);
 }
 
 /* Receive the snapshot @s into @t->file. transfer_ask() has set the index of @s. */

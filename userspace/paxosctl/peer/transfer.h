@@ -144,28 +144,34 @@ enum asking {
 #define HOLDINGS_FETCH		(LEAST_BIAS + 2)	/* also get a state if there is none */
 #define HOLDINGS_UNREAD		(LEAST_BIAS + 3)	/* like HOLDINGS_COPY, but verify nothing */
 
-int transfer_put(struct transfer *t, const void *bytes, size_t length);
+[[nodiscard]] int transfer_put(struct transfer *t, const void *bytes, size_t length);
+[[nodiscard]]
 int transfer_put_rest(struct transfer *t, const void *bytes, size_t length, size_t sent);
-int transfer_get(struct transfer *t, void *bytes, size_t length);
-int transfer_read(struct transfer *t, void *bytes, size_t length);
+[[nodiscard]] int transfer_get(struct transfer *t, void *bytes, size_t length);
+[[nodiscard]] int transfer_read(struct transfer *t, void *bytes, size_t length);
 /* This signal ends a server process, unless transfer_accept() has already got a valid hello. */
 #define TRANSFER_EVICT	SIGUSR1
 
+[[nodiscard]]
 int transfer_accept(struct transfer *t, struct store *st, const struct transfer_hello *hello,
 		    struct transfer_want *want);
-int transfer_check_form(const struct transfer *t, struct store *st);
-int transfer_put_holdings(struct transfer *t, const struct holdings *h);
-int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s);
-int transfer_greet(struct transfer *t, struct store *st);
+[[nodiscard]] int transfer_check_form(const struct transfer *t, struct store *st);
+[[nodiscard]] int transfer_put_holdings(struct transfer *t, const struct holdings *h);
+[[nodiscard]] int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s);
+[[nodiscard]] int transfer_greet(struct transfer *t, struct store *st);
+[[nodiscard]]
 int transfer_want(struct transfer *t, struct store *st, uint64_t least, uint64_t state);
+[[nodiscard]]
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
-int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
-int transfer_get_holdings(struct transfer *t, struct holdings *h);
+[[nodiscard]] int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
+[[nodiscard]] int transfer_get_holdings(struct transfer *t, struct holdings *h);
+[[nodiscard]]
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer);
 uint64_t transfer_round_trip(const struct transfer *t);
 void transfer_end(struct transfer *t);
-int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
+[[nodiscard]] int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
+[[nodiscard]]
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s);
 
 /* moved.c */

@@ -158,7 +158,7 @@ struct copy {
 	uint64_t done;
 };
 
-static int snapshot_pass(struct copy *c, FILE *from, FILE *to)
+[[nodiscard]] static int snapshot_pass(struct copy *c, FILE *from, FILE *to)
 {
 	char bytes[65536];
 	size_t n;
@@ -242,7 +242,7 @@ static int snapshot_read(struct ctl *ctl, int argc, char **argv)
  * Called for "force" if the log was trimmed and no snapshot has the sessions of the trimmed
  * entries. Saves a snapshot with an empty table of sessions.
  */
-static int snapshot_forget(struct store *st, uint64_t instance, struct copy *state)
+[[nodiscard]] static int snapshot_forget(struct store *st, uint64_t instance, struct copy *state)
 {
 	struct paxosnl_sessions *table;
 	int rc = paxosnl_sessions_open(&table, 1);
@@ -281,6 +281,7 @@ static bool snapshot_hash_state(struct store *st, uint64_t instance, uint8_t sum
 }
 
 /* An application may write the same state as different bytes, so a difference is no error. */
+[[nodiscard]]
 static int snapshot_make(struct store *st, uint64_t instance, struct copy *state, bool force)
 {
 	uint8_t before[SNAPSHOT_SUM], after[SNAPSHOT_SUM];
@@ -338,7 +339,7 @@ static int snapshot_save(struct ctl *ctl, int argc, char **argv)
 }
 
 /* A node without a log takes any snapshot for its own, so the store would replace another log's. */
-static int snapshot_keep_foreign(struct store *st, const struct snapshot *s)
+[[nodiscard]] static int snapshot_keep_foreign(struct store *st, const struct snapshot *s)
 {
 	struct snapshot own;
 	const bool foreign = !store_find(st, &own) && own.has_state && !st->group.has_identity &&

@@ -71,10 +71,11 @@ static struct knowing auto_ask(struct survey *sv, uint64_t whom, enum asking ask
 
 		if (sv->reply[i].error)
 			continue;
+		/* If the retirement cannot be recorded here, the next search brings it again. */
 		if (answer == LASTING_NO)
 			k.none_yet |= 1ull << i;
 		else if (answer > RETIRED_BIAS)
-			retire_node(sv->st, answer - RETIRED_BIAS);
+			(void)retire_node(sv->st, answer - RETIRED_BIAS);
 		else if (answer)
 			k.one |= 1ull << i;
 		else

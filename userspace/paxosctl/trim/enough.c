@@ -27,7 +27,7 @@ static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint
 {
 	const uint32_t self = st->group.node - 1;
 	struct tally t = { .passed = 0 };
-	struct holdings own = { .trim = 0 };
+	struct holdings own;
 	struct survey sv;
 	uint32_t i;
 
@@ -36,7 +36,9 @@ static struct tally tally_make(struct store *st, uint32_t node, bool votes, uint
 	survey_ask(&sv, sv.up & fetch);
 	sv.how = HOLDINGS_COPY;
 	survey_ask(&sv, sv.up & ~sv.leaving);
-	holdings_read(st, fetch >> self & 1 ? HOLDINGS_FETCH : HOLDINGS_COPY, &own);
+	/* A node that cannot read its files is neither a copy nor a source. */
+	if (holdings_read(st, fetch >> self & 1 ? HOLDINGS_FETCH : HOLDINGS_COPY, &own))
+		own = (struct holdings){ .trim = 0 };
 	*m = survey_members(&sv, own.copy_instance, own.live);
 	m->present = voters_after(&st->group, m->present, node, votes);
 	t.down = sv.voters & ~sv.up;

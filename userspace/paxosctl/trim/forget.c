@@ -13,7 +13,7 @@
 #include "trim.h"
 
 /* Give the snapshot @s a second name, which no other file has. */
-static int retire_keep(struct store *st, const struct snapshot *s)
+[[nodiscard]] static int retire_keep(struct store *st, const struct snapshot *s)
 {
 	char path[PATH_MAX], kept[PATH_MAX], name[64];
 	struct stat named, opened;

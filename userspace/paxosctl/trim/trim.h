@@ -37,36 +37,36 @@ struct trim_plan plan_make(struct store *st, const struct trim_view *v,
 struct trim_members plan_count(struct store *st, const struct trim_view *v, uint64_t closed);
 const char *plan_explain(struct store *st, const struct trim_view *v, struct snapshot *s,
 			 const struct trim_plan *plan);
-int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *plan);
+[[nodiscard]] int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *plan);
 bool store_refuses(int error);
-int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
+[[nodiscard]] int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
 
 /* holdings.c */
 
 void holdings_share(void);
-int holdings_read(struct store *st, uint64_t how, struct holdings *h);
+[[nodiscard]] int holdings_read(struct store *st, uint64_t how, struct holdings *h);
 void holdings_verify(struct store *st);
 
 /* application.c */
 
 int application_follow(struct store *st, uint64_t *read);
-bool application_register(struct store *st, struct snapshot *s);
+[[nodiscard]] bool application_register(struct store *st, struct snapshot *s);
 uint32_t application_describe(struct store *st, char text[APPLICATION_TEXT]);
 
 /* carry.c */
 
-int carry_state(struct store *st, uint64_t *upto, bool partly);
+[[nodiscard]] int carry_state(struct store *st, uint64_t *upto, bool partly);
 
 /* forget.c */
 
-int retire_node(struct store *st, uint64_t below);
+[[nodiscard]] int retire_node(struct store *st, uint64_t below);
 
 /* demand.c */
 
 bool demand_service(struct snapshot *s, char name[PAXOSNL_NAME_MAX + 1]);
 bool demand_is_possible(struct store *st, char name[PAXOSNL_NAME_MAX + 1]);
 bool demand_fetch(struct store *st);
-int submit_unseen(struct store *st);
+[[nodiscard]] int submit_unseen(struct store *st);
 int demand_state(struct store *st, uint64_t least, const char *service);
 
 /* start.c */
@@ -86,9 +86,9 @@ int start_find(struct start *start, struct store *st, uint64_t before, uint64_t 
 
 /* copies.c */
 
-int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots);
-int copies_allow_removal(struct ctl *ctl, const char *name, uint32_t node);
-int copies_allow_recovery(struct ctl *ctl, const char *name, bool force);
+[[nodiscard]] int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots);
+[[nodiscard]] int copies_allow_removal(struct ctl *ctl, const char *name, uint32_t node);
+[[nodiscard]] int copies_allow_recovery(struct ctl *ctl, const char *name, bool force);
 
 /* enough.c */
 
@@ -104,6 +104,6 @@ struct remedy state_find_remedy(struct store *st, const struct rebuild_view *v, 
 /* Does the node depend on snapshots that only the members in @closed can give? */
 bool state_lacks_source(struct store *st, uint64_t closed);
 
-int snapshot_catch_up(struct ctl *ctl, const char *name);
+[[nodiscard]] int snapshot_catch_up(struct ctl *ctl, const char *name);
 
 #endif /* PAXOSCTL_TRIM_H */
