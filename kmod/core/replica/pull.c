@@ -107,6 +107,7 @@ static void pull_begin(struct paxos_core *core)
 		.have = prefix, .checked = prefix, .next = prefix + 1, .upto = prefix,
 		.began_at = core->now, .source = c->source,
 		.lost = c->pull.lost, .cautious = c->pull.cautious,
+		.reorders = paxos_core_peer(core, c->source)->order.window,
 	};
 	paxos_pull_restart_timers(core);
 	renumber_stream(c);
@@ -166,11 +167,11 @@ static bool prefers_fetch(const struct paxos_pull *p, const struct paxos_reassem
 }
 
 /* Ask for the values that are missing above &paxos_pull.checked, up to @upto. */
-static void ask_for_gaps(struct paxos_core *core, u64 upto, struct paxos_outbox *ob)
+static void ask_for_gaps(struct paxos_core *core, u64 upto, int fetches, struct paxos_outbox *ob)
 {
 	struct paxos_pull *p = &core->catchup.pull;
-	int fetches = STEP_FETCHES, repairs = STEP_REPAIRS;
 	struct paxos_out *out = NULL;
+	int repairs = STEP_REPAIRS;
 
 	if (p->checked == p->have)
 		paxos_pull_restart_timers(core);
@@ -195,17 +196,30 @@ static void ask_for_gaps(struct paxos_core *core, u64 upto, struct paxos_outbox 
 	}
 }
 
+/*
+ * order.c holds datagrams only after it has seen one overtaken, so the first reordering leaves a
+ * gap. Report no loss for it, neither with LOST nor by a FETCH: that would end the source's slow
+ * start.
+ */
+static void repair_doubted(struct paxos_core *core, struct paxos_outbox *ob)
+{
+	struct paxos_pull *p = &core->catchup.pull;
+	const bool reorders = paxos_core_peer(core, p->source)->order.window;
+
+	p->lost = p->reorders || !reorders;
+	p->reorders = reorders;
+	ask_for_gaps(core, p->doubted, p->lost ? STEP_FETCHES : 0, ob);
+	p->lost = false;
+	pull_advance(core);
+}
+
 /* A gap that the stream has passed is a loss, unless it closes within a quarter of a round trip. */
 static void watch_gaps(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	struct paxos_pull *p = &core->catchup.pull;
 
-	if (p->doubted && core->now >= p->doubt_at) {
-		p->lost = true;
-		ask_for_gaps(core, p->doubted, ob);
-		p->lost = false;
-		pull_advance(core);
-	}
+	if (p->doubted && core->now >= p->doubt_at)
+		repair_doubted(core, ob);
 	if (p->doubted || p->checked + 1 == p->next)
 		return;
 	p->doubted = p->next - 1;
@@ -233,7 +247,7 @@ static void ask_for_later_gaps(struct paxos_core *core, struct paxos_outbox *ob)
 	if (upto <= p->have + 1)
 		return;
 	p->checked = p->have + 1;
-	ask_for_gaps(core, upto, ob);
+	ask_for_gaps(core, upto, STEP_FETCHES, ob);
 }
 
 /* No later datagram shows the loss of a request, or of the end of an answer. */
@@ -280,7 +294,7 @@ static void pass_short_gaps(struct paxos_core *core, u64 limit, struct paxos_out
 	}
 	p->upto = p->next - 1;
 	if (clean && p->checked < p->upto)
-		ask_for_gaps(core, p->upto, ob);
+		ask_for_gaps(core, p->upto, STEP_FETCHES, ob);
 }
 
 /*

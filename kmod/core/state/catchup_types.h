@@ -114,6 +114,7 @@ struct paxos_transfer {
  * @blocked: the value at @next has found no room
  * @lost: the next LEARN reports a loss
  * @cautious: no value has come since the last timeout, so this node asks only for a few
+ * @reorders: the path was known to reorder when the stream began, or at its last repair
  */
 struct paxos_pull {
 	u64 have;
@@ -134,6 +135,7 @@ struct paxos_pull {
 	bool blocked;
 	bool lost;
 	bool cautious;
+	bool reorders;
 };
 
 /**
