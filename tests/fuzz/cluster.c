@@ -652,13 +652,7 @@ static void begin(struct cluster *c, const struct program_op *head)
 	c->config.timeout_min = 50;
 	c->config.timeout_max = 100;
 	c->config.fast = (head->d & 0xc0) == 0xc0;
-	if (head->c & 0x80)
-		c->config.release.features = PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH;
-	if ((head->c & 0xc0) == 0xc0)
-		c->config.release.features |= PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR |
-					      PAXOS_FEATURE_PAIR | PAXOS_FEATURE_PING |
-					      PAXOS_FEATURE_REPAIR | PAXOS_FEATURE_POLL |
-					      PAXOS_FEATURE_PATH_COST;
+	c->parts = head->c & 0x80;
 	if (head->d & 1) {
 		c->config.quorum_1 = c->n_voters;
 		c->config.quorum_2 = (uint8_t)(1 + head->e % c->n_voters);

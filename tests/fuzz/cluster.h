@@ -171,6 +171,7 @@ struct vote {
  *	instruction of the input says so
  * @hostile: a node has received a false message, or a proposer has broken the value rule. From then
  *	on, the fuzzer does not check that the nodes agree.
+ * @parts: false messages carry long values in parts, and several fragments at once
  * @now: time in ms
  * @steps: number of steps so far
  * @config: configuration of all nodes
@@ -194,6 +195,7 @@ struct cluster {
 	uint8_t n_voters;
 	bool journal;
 	bool hostile;
+	bool parts;
 	uint64_t now;
 	uint32_t steps;
 	struct paxos_config config;

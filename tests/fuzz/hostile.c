@@ -392,13 +392,10 @@ static void fill_body(struct cluster *c, struct host *host, struct paxos_msg *m,
 	case PAXOS_WIRE_VALUES:
 		m->values.prefix = hostile_instance(host, op->e);
 		m->values.trim = op->f & 64 ? hostile_instance(host, op->b) : 0;
-		/* The message may seem to answer a LEARN that the receiver has sent. */
-		m->values.asked =
-			(u32)host->core.catchup.request[op->c % PAXOS_LEARN_REQUESTS].asked;
 		m->values.last = op->f & 32;
 		m->values.stream = op->c & 128;
-		if (m->values.stream)
-			m->values.asked = host->core.catchup.pull.stream;
+		/* The message may seem to belong to the stream that the receiver pulls. */
+		m->values.asked = m->values.stream ? host->core.catchup.pull.stream : op->c & 1;
 		return;
 	case PAXOS_WIRE_FETCH:
 		m->fetch.missing = op->e ? 1U << (op->e & 31) | op->f : U32_MAX;
@@ -492,7 +489,7 @@ static void fill_entries(struct cluster *c, struct host *host, struct paxos_msg 
 	}
 	if (m->type == PAXOS_WIRE_FRAGMENT && m->n_entries)
 		m->fragment.index = (uint8_t)(op->e % paxos_value_fragments(m->entry[0].length));
-	if (c->config.release.features && m->n_entries)
+	if (c->parts && m->n_entries)
 		extend(m, op);
 }
 
