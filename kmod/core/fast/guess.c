@@ -145,6 +145,21 @@ static bool send_guesses(struct paxos_core *core, struct paxos_outbox *ob)
 	return n || damaged;
 }
 
+/*
+ * This node may have decided its last value before the leader, by counting a pair. A SUBMIT would
+ * then close the span that the leader is about to open, so wait a round trip for the leader. P18b
+ */
+static bool awaits_span(const struct paxos_core *core, const struct paxos_value *value)
+{
+	const struct paxos_submissions *all = &core->submissions;
+
+	if (!core->fast.drains || !paxos_submission_is_direct(core) ||
+	    !suits_fast_round(core, value) || core->leader.announced >= core->log.prefix)
+		return false;
+	return core->now_ns - all->decided_ns <
+	       1000ULL * paxos_pto_us(core, paxos_submission_route(all));
+}
+
 /**
  * paxos_guess_push - send submissions in fast rounds, if that is possible
  * @core: the group; this node must be able to reach a leader, directly or through a relay
@@ -186,6 +201,10 @@ bool paxos_guess_push(struct paxos_core *core, struct paxos_outbox *ob)
 			all->held = may_guess(core, s->value) ||
 				    (core->fast.drains && suits_fast_round(core, s->value));
 			return all->held;
+		}
+		if (awaits_span(core, s->value)) {
+			all->held = true;
+			return true;
 		}
 		/*
 		 * At this point, no value of this node is in flight. The leader may have asked the
