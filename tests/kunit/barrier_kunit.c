@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Tests of barriers. The "point" of a barrier is the instance that the decided prefix must reach. A
- * node asks the leader for the point in a BARRIER message, called a "question". Before the leader
- * answers, it confirms with heartbeats that it still leads. P26
+ * node asks the leader for the point in a BARRIER message, called a "question". The point holds
+ * once enough voters have confirmed the leader, to the node that polls them or in answers to a
+ * heartbeat. Cases in which followers must not decide by counting a pair have five voters. P26
  */
 
 #include "cluster.h"
@@ -69,6 +70,40 @@ static u32 count_waiting(struct cluster *c, u8 id)
 	return cluster_core(c, id)->barriers.count;
 }
 
+/* Let node @id find that it reaches only node 1, the leader, which then confirms its questions. */
+static void fail_polls(struct cluster *c, u8 id)
+{
+	c->cut[id - 1] = ~paxos_node_bit(1);
+	begin_barrier(c, id, 0);
+	cluster_pass(c, 5);
+	KUNIT_ASSERT_EQ(c->test, count_waiting(c, id), 0);
+	KUNIT_ASSERT_TRUE(c->test, cluster_core(c, id)->questions.polls_fail);
+}
+
+/* Give the leader a question of node 2 that only a heartbeat can confirm. */
+static void ask_leader(struct cluster_node *leader)
+{
+	const struct paxos_msg msg = {
+		.type = PAXOS_WIRE_BARRIER,
+		.barrier = { .ballot = leader->core.grant.ballot, .number = 1 },
+	};
+
+	KUNIT_ASSERT_EQ(leader->test, cluster_receive(leader, 2, &msg), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(leader->test, cluster_outs(leader, PAXOS_WIRE_BARRIER), 0);
+}
+
+/* Give the leader an answer to a heartbeat. Returns true if the leader then sends a point. */
+static bool answer_confirms(struct cluster_node *leader, u8 from, u64 ballot, u64 number)
+{
+	const struct paxos_msg msg = {
+		.type = PAXOS_WIRE_HEARTBEAT,
+		.heartbeat = { .ballot = ballot, .number = number, .prefix = 1, .answer = true },
+	};
+
+	KUNIT_EXPECT_EQ(leader->test, cluster_receive(leader, from, &msg), PAXOS_REASON_OK);
+	return cluster_outs(leader, PAXOS_WIRE_BARRIER);
+}
+
 static void barrier_covers_all_acknowledged_values(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
@@ -92,19 +127,25 @@ static void barrier_covers_all_acknowledged_values(struct kunit *test)
 
 static void barrier_at_a_follower_waits_for_no_timer(struct kunit *test)
 {
-	struct cluster *c = cluster_new_group(test, 3);
-	struct paxos_barrier *b;
+	int polls;
 
-	make_leader(c, 1);
-	submit(c, 1, 1);
-	cluster_settle(c);
-	/* The heartbeat for the barrier leaves before the second value is decided. */
-	b = begin_barrier(c, 2, 0);
-	submit(c, 1, 2);
-	cluster_settle(c);
-	KUNIT_EXPECT_TRUE(test, b->done);
-	KUNIT_EXPECT_EQ(test, b->point, 2);
-	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 1);
+	for (polls = 0; polls <= 1; polls++) {
+		struct cluster *c = cluster_new_group(test, 5);
+		struct paxos_barrier *b;
+
+		make_leader(c, 1);
+		submit(c, 1, 1);
+		cluster_pass(c, 20);
+		if (!polls)
+			fail_polls(c, 2);
+		/* The question reaches the leader before the second value is decided. */
+		b = begin_barrier(c, 2, 0);
+		submit(c, 1, 2);
+		cluster_settle(c);
+		KUNIT_EXPECT_TRUE(test, b->done);
+		KUNIT_EXPECT_EQ(test, b->point, 2);
+		KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 1);
+	}
 }
 
 /*
@@ -113,7 +154,7 @@ static void barrier_at_a_follower_waits_for_no_timer(struct kunit *test)
  */
 static void barrier_covers_values_without_a_quorum(struct kunit *test)
 {
-	struct cluster *c = cluster_new_group(test, 3);
+	struct cluster *c = cluster_new_group(test, 5);
 	struct paxos_barrier *b;
 
 	make_leader(c, 1);
@@ -271,7 +312,7 @@ static void leader_without_a_decided_value_proposes_a_no_op(struct kunit *test)
 
 static void leader_with_an_open_value_proposes_no_no_op(struct kunit *test)
 {
-	struct cluster *c = cluster_new_group(test, 3);
+	struct cluster *c = cluster_new_group(test, 5);
 	struct paxos_barrier *b;
 
 	make_leader(c, 1);
@@ -285,50 +326,48 @@ static void leader_with_an_open_value_proposes_no_no_op(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.next, 2);
 }
 
-/*
- * A heartbeat can confirm a barrier only if the leader sent the heartbeat after the barrier began.
- */
+/* Only a heartbeat that the leader has sent after a question came can confirm that question. */
 static void earlier_heartbeat_does_not_confirm_a_barrier(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
-	struct paxos_core *core = cluster_core(c, 1);
-	struct paxos_msg msg = { .type = PAXOS_WIRE_HEARTBEAT };
-	struct paxos_barrier *b;
+	const u64 ballot = make_leader(c, 1);
+	struct cluster_node *leader = c->node[0];
+	u64 earlier;
 
-	make_leader(c, 1);
 	submit(c, 1, 1);
 	cluster_pass(c, 20);
 	c->losing = BIT_ULL(PAXOS_WIRE_HEARTBEAT);
 	cluster_pass(c, 10);
-	msg.heartbeat.ballot = core->grant.ballot;
-	msg.heartbeat.number = core->grant.heartbeat.number;
-	msg.heartbeat.prefix = 1;
-	msg.heartbeat.answer = true;
-	b = begin_barrier(c, 1, 0);
-	KUNIT_EXPECT_EQ(test, core->grant.heartbeat.number, msg.heartbeat.number + 1);
-	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, &msg), PAXOS_REASON_OK);
-	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 3, &msg), PAXOS_REASON_OK);
-	KUNIT_EXPECT_FALSE(test, b->done);
-	msg.heartbeat.number++;
-	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 2, &msg), PAXOS_REASON_OK);
-	KUNIT_EXPECT_TRUE(test, b->done);
+	earlier = leader->core.grant.heartbeat.number;
+	ask_leader(leader);
+	KUNIT_EXPECT_EQ(test, leader->core.grant.heartbeat.number, earlier + 1);
+	KUNIT_EXPECT_FALSE(test, answer_confirms(leader, 2, ballot, earlier));
+	KUNIT_EXPECT_FALSE(test, answer_confirms(leader, 3, ballot, earlier));
+	KUNIT_EXPECT_TRUE(test, answer_confirms(leader, 2, ballot, earlier + 1));
 }
 
+/* The third voter answers either a heartbeat of the leader or a poll of the reader. */
 static void barrier_needs_answers_of_a_quorum(struct kunit *test)
 {
-	struct cluster *c = cluster_new_group(test, 5);
-	struct paxos_barrier *b;
+	const u64 others = paxos_node_bit(3) | paxos_node_bit(4) | paxos_node_bit(5);
+	u8 asker;
 
-	make_leader(c, 1);
-	submit(c, 1, 1);
-	cluster_pass(c, 20);
-	c->cut[0] = paxos_node_bit(3) | paxos_node_bit(4) | paxos_node_bit(5);
-	b = begin_barrier(c, 2, 0);
-	cluster_pass(c, 40);
-	KUNIT_EXPECT_FALSE(test, b->done);
-	c->cut[0] = paxos_node_bit(4) | paxos_node_bit(5);
-	cluster_pass(c, 20);
-	KUNIT_EXPECT_TRUE(test, b->done);
+	for (asker = 1; asker <= 2; asker++) {
+		struct cluster *c = cluster_new_group(test, 5);
+		struct paxos_barrier *b;
+
+		make_leader(c, 1);
+		submit(c, 1, 1);
+		cluster_pass(c, 20);
+		c->cut[0] = others;
+		c->cut[1] = others;
+		b = begin_barrier(c, 2, 0);
+		cluster_pass(c, 20);
+		KUNIT_EXPECT_FALSE(test, b->done);
+		c->cut[asker - 1] &= ~paxos_node_bit(3);
+		cluster_pass(c, 20);
+		KUNIT_EXPECT_TRUE(test, b->done);
+	}
 }
 
 /*
@@ -398,16 +437,14 @@ static void outbid_leader_does_not_confirm_a_barrier(struct kunit *test)
  */
 static void higher_own_promise_prevents_a_confirmation(struct kunit *test)
 {
-	struct cluster *c = cluster_new(test, 1);
-	struct cluster_node *node = c->node[0];
+	struct cluster_node *node = cluster_voter(test, 1, 3);
 	struct paxos_msg msg = { .type = PAXOS_WIRE_HEARTBEAT };
 	struct paxos_submission submission = { .owner = OWNER };
 	struct paxos_value *value;
 	struct paxos_event ev = { .type = PAXOS_EVENT_GRANT };
-	struct paxos_barrier *b;
 	u64 ballot;
+	u8 from;
 
-	cluster_join(node, 3);
 	value = cluster_value(node, 1, 10);
 	ballot = cluster_hand_out(node, OWNER, 0);
 	cluster_prepare(node, OWNER, ballot, 1, false);
@@ -423,36 +460,59 @@ static void higher_own_promise_prevents_a_confirmation(struct kunit *test)
 	cluster_step(node, &ev);
 	cluster_vote(node, 2, ballot, 1, value);
 	KUNIT_ASSERT_EQ(test, node->core.log.prefix, 1);
-	b = begin_barrier(c, 1, 0);
+	ask_leader(node);
 	/* The leader's own acceptor promises a higher ballot while the answers are in flight. */
 	node->core.highest_promised = ballot + 2;
 	msg.heartbeat.ballot = ballot;
 	msg.heartbeat.number = node->core.grant.heartbeat.number;
 	msg.heartbeat.answer = true;
-	cluster_receive(node, 2, &msg);
-	cluster_receive(node, 3, &msg);
-	KUNIT_EXPECT_FALSE(test, b->done);
+	for (from = 2; from <= 3; from++) {
+		cluster_receive(node, from, &msg);
+		KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_BARRIER), 0);
+	}
 }
 
-static void barriers_share_questions_and_heartbeats(struct kunit *test)
+/* Begin 25 barriers each at nodes 2 and 3, and count the datagrams until all are done. */
+static void flood_with_barriers(struct cluster *c)
 {
-	struct cluster *c = cluster_new_group(test, 3);
 	struct paxos_barrier *b[50];
-	u32 i, beats;
+	u32 i;
 
-	make_leader(c, 1);
-	submit(c, 1, 1);
-	cluster_pass(c, 11);
-	beats = c->delivered[PAXOS_WIRE_HEARTBEAT];
+	memset(c->delivered, 0, sizeof(c->delivered));
 	for (i = 0; i < ARRAY_SIZE(b); i++)
 		b[i] = begin_barrier(c, i % 2 ? 2 : 3, i);
 	cluster_settle(c);
 	for (i = 0; i < ARRAY_SIZE(b); i++)
-		KUNIT_EXPECT_TRUE(test, b[i]->done);
+		KUNIT_EXPECT_TRUE(c->test, b[i]->done);
+}
+
+static void barriers_share_questions(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+
+	make_leader(c, 1);
+	submit(c, 1, 1);
+	cluster_pass(c, 11);
+	flood_with_barriers(c);
+	/* Each node sends one question, four that overlap it, and one for all other barriers. */
+	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_BARRIER], 2 * 2 * (1 + 4 + 1));
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_HEARTBEAT], 0);
+}
+
+static void barriers_share_heartbeats(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 5);
+
+	make_leader(c, 1);
+	submit(c, 1, 1);
+	cluster_pass(c, 11);
+	fail_polls(c, 2);
+	fail_polls(c, 3);
+	flood_with_barriers(c);
 	/* Two nodes send two questions each, and each question gets an answer. */
 	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_BARRIER], 8);
-	/* Each question causes at most one exchange of heartbeats with nodes 2 and 3. */
-	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_HEARTBEAT] - beats, 16);
+	/* Each question causes at most one exchange of heartbeats with the four followers. */
+	KUNIT_EXPECT_LE(test, c->delivered[PAXOS_WIRE_HEARTBEAT], 4 * 2 * 4);
 }
 
 /* An answer is valid only for barriers that began before the question was sent. */
@@ -467,8 +527,8 @@ static void later_barrier_waits_for_the_next_question(struct kunit *test)
 	cluster_pass(c, 20);
 	c->losing = BIT_ULL(PAXOS_WIRE_BARRIER);
 	first = begin_barrier(c, 2, 1);
-	second = begin_barrier(c, 2, 2);
 	number = paxos_question_number(cluster_core(c, 2));
+	second = begin_barrier(c, 2, 2);
 	answer.barrier.ballot = ballot;
 	answer.barrier.number = number;
 	answer.barrier.point = 1;
@@ -735,7 +795,8 @@ static struct kunit_case barrier_cases[] = {
 	KUNIT_CASE(smaller_of_two_quorums_can_confirm_a_barrier),
 	KUNIT_CASE(outbid_leader_does_not_confirm_a_barrier),
 	KUNIT_CASE(higher_own_promise_prevents_a_confirmation),
-	KUNIT_CASE(barriers_share_questions_and_heartbeats),
+	KUNIT_CASE(barriers_share_questions),
+	KUNIT_CASE(barriers_share_heartbeats),
 	KUNIT_CASE(later_barrier_waits_for_the_next_question),
 	KUNIT_CASE(answer_of_another_node_than_the_leader_is_dropped),
 	KUNIT_CASE(restarted_node_uses_new_question_numbers),

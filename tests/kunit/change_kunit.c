@@ -384,6 +384,12 @@ static void replacements_in_a_relearned_log_are_not_recent(struct kunit *test)
 	expect_return_after(c, PAXOS_SILENT_MS);
 }
 
+static bool is_accept_for_node_2(struct cluster *c, u8 to, struct paxos_out *out)
+{
+	(void)c;
+	return to == 2 && out->msg.type == PAXOS_WIRE_ACCEPT;
+}
+
 /* P8: a quorum of the old membership must decide the change that names the new incarnation. */
 static void voter_is_not_replaced_without_a_quorum(struct kunit *test)
 {
@@ -391,7 +397,7 @@ static void voter_is_not_replaced_without_a_quorum(struct kunit *test)
 
 	reboot(c, 3, 1);
 	expect_progress(c, 1);
-	c->losing = 1ULL << PAXOS_WIRE_ACCEPTED;
+	c->loses = is_accept_for_node_2;
 	pass_with_leader(c, 1, WAIT);
 	KUNIT_EXPECT_GT(test, cluster_core(c, 1)->grant.change, cluster_core(c, 1)->log.prefix);
 	KUNIT_EXPECT_FALSE(test, paxos_change_is_pending(cluster_core(c, 1)));
@@ -1172,16 +1178,16 @@ static void change_of_another_node_keeps_an_address(struct kunit *test)
  */
 static void damaged_change_is_fetched_again(struct kunit *test)
 {
-	struct cluster *c = new_group(test, 3, 0);
+	struct cluster *c = new_group(test, 5, 0);
 	struct paxos_core *core = cluster_core(c, 3);
 	struct paxos_slot *slot;
-	u8 byte;
+	u8 byte, id;
 
 	/* Node 3 votes for the change, and learns of the decision only after the damage. */
 	expect_progress(c, 1);
 	KUNIT_EXPECT_EQ(test, cluster_change(c, 1, 2, PAXOS_ROLE_LEARNER), 0);
-	c->cut[0] = paxos_node_bit(3);
-	c->cut[1] = paxos_node_bit(3);
+	for (id = 1; id <= c->n; id++)
+		c->cut[id - 1] = paxos_node_bit(3);
 	cluster_settle(c);
 	slot = paxos_log_find(&core->log, core->log.top);
 	KUNIT_ASSERT_NOT_NULL(test, slot);
@@ -1190,15 +1196,14 @@ static void damaged_change_is_fetched_again(struct kunit *test)
 	paxos_value_read(slot->vval, 20, &byte, 1);
 	byte ^= 4;
 	paxos_value_write(slot->vval, 20, &byte, 1);
-	c->cut[0] = 0;
-	c->cut[1] = 0;
+	memset(c->cut, 0, sizeof(c->cut));
 	c->losing = BIT_ULL(PAXOS_WIRE_FETCH);
 	cluster_pass(c, PAXOS_HELLO_MS);
 	KUNIT_EXPECT_GT(test, core->repair_at, 0);
 	KUNIT_EXPECT_GT(test, paxos_core_deadline(core), core->now);
 	c->losing = 0;
 	cluster_pass(c, 3 * PAXOS_HELLO_MS);
-	expect_voters(c, 5);
+	expect_voters(c, 0x1f & ~paxos_node_bit(2));
 	cluster_no_alarm(c);
 }
 

@@ -163,8 +163,8 @@ static void start_node(struct cluster *c, u8 id, bool able)
 	paxos_key_make(&key, secret);
 	ev.key.key = &key;
 	cluster_do(c, id, &ev);
-	cluster_core(c, id)->config.release.features =
-		PAXOS_FEATURE_LONG | (able ? PAXOS_FEATURE_ENCRYPT : 0);
+	if (able)
+		cluster_core(c, id)->config.release.features |= PAXOS_FEATURE_ENCRYPT;
 	c->node[id - 1]->unlimited = true;
 	cluster_add_members(c, id, 0);
 }

@@ -271,11 +271,15 @@ static void heartbeat_answer_with_too_high_a_ballot_does_not_end_a_grant(struct 
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->highest_seen, ballot);
 }
 
-static enum paxos_reason receive_values(struct cluster_node *node, u8 from, u64 trim, u64 asked)
+/* Deliver the end of a stream that has no values. Stream 0 = VALUES that belong to none. */
+static enum paxos_reason receive_values(struct cluster_node *node, u8 from, u64 trim, u32 stream)
 {
 	struct paxos_msg msg = {
 		.type = PAXOS_WIRE_VALUES,
-		.values = { .prefix = trim, .trim = trim, .asked = (u32)asked, .last = true },
+		.values = {
+			.prefix = trim, .trim = trim, .asked = stream, .stream = stream != 0,
+			.last = true,
+		},
 	};
 
 	return cluster_receive(node, from, &msg);
@@ -285,13 +289,14 @@ static enum paxos_reason receive_values(struct cluster_node *node, u8 from, u64 
 static void high_trim_point_of_one_member_is_ignored(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
+	const struct paxos_pull *pull = &node->core.catchup.pull;
 
-	cluster_give(test, &node->pool, PAXOS_CHUNK_SMALL, 2 * PAXOS_LEARN_MAX);
 	/* The node has not asked for this answer. */
 	KUNIT_EXPECT_EQ(test, receive_values(node, 2, U64_MAX - 1, 0), PAXOS_REASON_UNWANTED);
 	receive_hello(node, 2, 0, U64_MAX - 1);
-	KUNIT_EXPECT_EQ(test, node->core.catchup.request[PAXOS_LEARN_REQUESTS - 1].asked, 1);
-	KUNIT_EXPECT_EQ(test, receive_values(node, 2, U64_MAX - 1, 1), PAXOS_REASON_TRIMMED);
+	KUNIT_ASSERT_NE(test, pull->stream, 0);
+	KUNIT_EXPECT_EQ(test, receive_values(node, 2, U64_MAX - 1, pull->stream),
+			PAXOS_REASON_TRIMMED);
 	KUNIT_EXPECT_EQ(test, node->core.log.prefix, 0);
 }
 
@@ -300,20 +305,17 @@ static void trim_point_that_answers_no_learn_is_ignored(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
 	const u64 far = 10 * CLUSTER_WINDOW;
-	struct paxos_learn_request *req = node->core.catchup.request;
-	u8 source;
+	u32 stream;
 
-	cluster_give(test, &node->pool, PAXOS_CHUNK_SMALL, 2 * PAXOS_LEARN_MAX);
 	receive_hello(node, 2, 0, far);
 	receive_hello(node, 3, 0, far);
-	while (req->asked != 1 && req < &node->core.catchup.request[PAXOS_LEARN_REQUESTS - 1])
-		req++;
-	KUNIT_ASSERT_EQ(test, req->asked, 1);
-	source = req->source;
-	KUNIT_EXPECT_EQ(test, receive_values(node, source, far, 0), PAXOS_REASON_UNWANTED);
-	KUNIT_EXPECT_EQ(test, receive_values(node, 5 - source, far, 1), PAXOS_REASON_UNWANTED);
+	KUNIT_ASSERT_EQ(test, node->core.catchup.pull.source, 2);
+	stream = node->core.catchup.pull.stream;
+	KUNIT_EXPECT_EQ(test, receive_values(node, 2, far, 0), PAXOS_REASON_UNWANTED);
+	KUNIT_EXPECT_EQ(test, receive_values(node, 2, far, stream + 1), PAXOS_REASON_UNWANTED);
+	KUNIT_EXPECT_EQ(test, receive_values(node, 3, far, stream), PAXOS_REASON_UNWANTED);
 	KUNIT_EXPECT_EQ(test, node->alarms, 0);
-	KUNIT_EXPECT_EQ(test, receive_values(node, source, far, 1), PAXOS_REASON_TRIMMED);
+	KUNIT_EXPECT_EQ(test, receive_values(node, 2, far, stream), PAXOS_REASON_TRIMMED);
 	KUNIT_EXPECT_EQ(test, node->alarms, 1);
 }
 
@@ -394,7 +396,9 @@ static void long_value_that_no_member_has_is_replaced(struct kunit *test)
 
 static enum paxos_reason receive_learn(struct cluster_node *node, u8 from)
 {
-	struct paxos_msg msg = { .type = PAXOS_WIRE_LEARN, .learn = { 1, 1 } };
+	struct paxos_msg msg = {
+		.type = PAXOS_WIRE_LEARN, .learn = { .from = 1, .upto = 1, .stream = 9 },
+	};
 
 	return cluster_receive(node, from, &msg);
 }

@@ -253,6 +253,7 @@ enum paxos_reason cluster_refuse(struct cluster_node *node, u8 from, u64 ballot,
 struct cluster *cluster_new(struct kunit *test, unsigned int n);
 struct cluster *cluster_new_group(struct kunit *test, unsigned int n);
 void cluster_do(struct cluster *c, u8 id, struct paxos_event *ev);
+void cluster_send_outbox(struct cluster *c, struct cluster_node *node);
 void cluster_restart(struct cluster *c, u8 id);
 void cluster_add_members(struct cluster *c, u8 id, u8 learners);
 void cluster_settle(struct cluster *c);

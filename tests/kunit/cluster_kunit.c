@@ -285,8 +285,7 @@ u32 cluster_step(struct cluster_node *node, struct paxos_event *ev)
 	keep_done(node);
 	for (i = 0; i < node->ob->n_out; i++)
 		KUNIT_EXPECT_LE(node->test, paxos_wire_size(&node->ob->out[i].msg),
-				node->core.config.release.features & PAXOS_FEATURE_LONG ?
-				PAXOS_WIRE_LONG : PAXOS_WIRE_MAX);
+				PAXOS_WIRE_LONG);
 	KUNIT_EXPECT_EQ(node->test, node->ob->lost, 0);
 	/* P1 */
 	KUNIT_EXPECT_GE(node->test, node->core.promise.ballot, node->promised);
@@ -702,7 +701,7 @@ static void seal_datagram(struct cluster *c, const struct cluster_node *node, u8
 		c->longest = max(c->longest, d->length);
 }
 
-static void send_outbox(struct cluster *c, struct cluster_node *node)
+void cluster_send_outbox(struct cluster *c, struct cluster_node *node)
 {
 	struct cluster_datagram *sent = datagram(c);
 	u8 from = node->core.config.node, to;
@@ -939,7 +938,7 @@ void cluster_do(struct cluster *c, u8 id, struct paxos_event *ev)
 	update_liveness(c, id - 1, bits);
 	check_agreement(c, node);
 	ready = take_notes(node);
-	send_outbox(c, node);
+	cluster_send_outbox(c, node);
 	if (ready)
 		begin_phase_2(c, id);
 	if (bits & PAXOS_STEP_HELD && !c->releasing)
@@ -1759,7 +1758,7 @@ static void silent_member_does_not_stop_catching_up(struct kunit *test)
 
 /*
  * One member has trimmed the instances, but another member still has them. So node 3 must not skip
- * any instance. P20
+ * any instance, nor raise an alarm because it hears the first member a moment earlier. P20
  */
 static void trimmed_instances_are_learnt_from_another_member(struct kunit *test)
 {
@@ -1771,6 +1770,19 @@ static void trimmed_instances_are_learnt_from_another_member(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, 40);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.trim, 0);
 	cluster_no_alarm(c);
+}
+
+/* The alarm waits for a member that is not heard, but not for long. P20 */
+static void trimmed_instances_raise_an_alarm_while_a_member_is_down(struct kunit *test)
+{
+	struct cluster *c = new_group_with_a_late_node(test, 3);
+
+	cluster_trim(c, 1, 35, 0);
+	c->node[1]->down = true;
+	c->node[2]->down = false;
+	cluster_pass(c, PAXOS_HELLO_MS + 2 * PAXOS_RETRY_MS);
+	KUNIT_EXPECT_EQ(test, c->node[2]->alarms, 1);
+	KUNIT_EXPECT_EQ(test, c->node[2]->alarm, PAXOS_ALARM_TRIMMED_AWAY);
 }
 
 /*
@@ -1811,6 +1823,7 @@ static struct kunit_case cluster_cases[] = {
 	KUNIT_CASE(late_node_waits_for_a_member_that_has_the_instances),
 	KUNIT_CASE(silent_member_does_not_stop_catching_up),
 	KUNIT_CASE(trimmed_instances_are_learnt_from_another_member),
+	KUNIT_CASE(trimmed_instances_raise_an_alarm_while_a_member_is_down),
 	KUNIT_CASE(trimmed_instances_are_learnt_after_an_outage),
 	KUNIT_CASE(voter_that_lost_its_state_does_not_vote),
 	KUNIT_CASE(voter_that_lost_its_state_does_not_permit_a_trim),

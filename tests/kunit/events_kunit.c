@@ -5,12 +5,7 @@
 
 static struct cluster *new_group(struct kunit *test, u8 n, u8 learners)
 {
-	struct cluster *c = cluster_new(test, n);
-	u8 id;
-
-	for (id = 1; id <= n; id++)
-		cluster_core(c, id)->config.release.features = FEATURES | PAXOS_FEATURE_REPAIR;
-	return start(c, learners);
+	return start(cluster_new(test, n), learners);
 }
 
 static u32 window_of(struct cluster *c, u8 from, u8 to)

@@ -698,6 +698,31 @@ static void steady_submitter_gets_fast_rounds_back(struct kunit *test)
 	}
 }
 
+static bool loses_all_but_drain(struct cluster *c, u8 to, struct paxos_out *out)
+{
+	(void)c;
+	(void)to;
+	return out->msg.type == PAXOS_WIRE_ANY ? !out->msg.any.drain :
+						 out->msg.type == PAXOS_WIRE_DECIDED;
+}
+
+/* Node 2 drains, decides its last value as a pair, and then hears of no span and no decision. */
+static void drained_submitter_does_not_wait_long_for_a_span(struct kunit *test)
+{
+	struct cluster *c = new_fast_group(test, 3, 0);
+	u32 ms, most = 0;
+
+	submit_bytes(c, 2, 2, 3000);
+	stream_values(c, 2, 900);
+	c->loses = loses_all_but_drain;
+	for (ms = 0; ms < 300; ms++) {
+		stream_values(c, 2, 1);
+		most = max(most, cluster_core(c, 2)->submissions.count);
+	}
+	KUNIT_EXPECT_GT(test, counter(c, 1, PAXOS_FAST_RETURNS), 1);
+	KUNIT_EXPECT_LT(test, most, 12);
+}
+
 static void value_that_waits_for_fast_ones_needs_no_ticks(struct kunit *test)
 {
 	struct cluster *c = new_fast_group(test, 3, 0);
@@ -822,6 +847,7 @@ static struct kunit_case fast_cases[] = {
 	KUNIT_CASE(new_value_waits_behind_a_lost_one),
 	KUNIT_CASE(leader_fills_a_gap_with_a_no_op),
 	KUNIT_CASE(steady_submitter_gets_fast_rounds_back),
+	KUNIT_CASE(drained_submitter_does_not_wait_long_for_a_span),
 	KUNIT_CASE(value_that_waits_for_fast_ones_needs_no_ticks),
 	KUNIT_CASE(span_is_closed_before_the_log_is_full),
 	KUNIT_CASE(span_is_closed_while_the_leader_slows_down),

@@ -5,7 +5,10 @@
 
 #include "core/member/features.h"
 
-static const struct paxos_release later = { 0x8000000000000005, "9.1" };
+/* A feature that no release has yet. */
+#define FUTURE	BIT_ULL(63)
+
+static const struct paxos_release later = { FUTURE, "9.1" };
 
 static const char *version_of(struct cluster *c, u8 at, u8 member)
 {
@@ -76,6 +79,7 @@ static struct cluster_node *asking_node(struct kunit *test, u64 *nonce)
 static void members_learn_each_others_release(struct kunit *test)
 {
 	struct cluster *c = cluster_new_group(test, 3);
+	struct paxos_core *core = cluster_core(c, 1);
 	u32 delivered;
 
 	restart_as(c, 2, &later);
@@ -83,11 +87,11 @@ static void members_learn_each_others_release(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, version_of(c, 1, 2), "9.1");
 	KUNIT_EXPECT_STREQ(test, version_of(c, 3, 2), "9.1");
 	/* A node uses only what it has itself. */
-	KUNIT_EXPECT_EQ(test, paxos_features_members(cluster_core(c, 1), 5), 0);
-	cluster_core(c, 1)->config.release.features = 7;
-	KUNIT_EXPECT_EQ(test, paxos_features_members(cluster_core(c, 1), 0), 6);
-	KUNIT_EXPECT_EQ(test, paxos_features_members(cluster_core(c, 1), 5), 2);
-	KUNIT_EXPECT_EQ(test, paxos_features_members(cluster_core(c, 1), 3), 0);
+	KUNIT_EXPECT_EQ(test, paxos_features_members(core, FUTURE), 0);
+	core->config.release.features = FUTURE | PAXOS_FEATURE_UNIVERSAL;
+	KUNIT_EXPECT_EQ(test, paxos_features_members(core, 0), 6);
+	KUNIT_EXPECT_EQ(test, paxos_features_members(core, FUTURE), 2);
+	KUNIT_EXPECT_EQ(test, paxos_features_members(core, FUTURE | PAXOS_FEATURE_UNIVERSAL), 0);
 	cluster_pass(c, 2000);
 	delivered = c->delivered[PAXOS_WIRE_FEATURES];
 	cluster_pass(c, 10000);
@@ -133,14 +137,14 @@ static void new_boot_ends_the_features(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, receive(node, nonce, true), PAXOS_REASON_OK);
 	hello(node, 2, 1, 8, 1);
 	hello(node, 3, 1, 0, 0);
-	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, 1), 2);
+	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, FUTURE), 2);
 	hello(node, 4, 2, 0, 1);
 	nonce = question(node);
 	KUNIT_EXPECT_NE(test, nonce, 0);
-	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, 1), 0);
+	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, FUTURE), 0);
 	/* This answer has boot 1 in its header. */
 	KUNIT_EXPECT_EQ(test, receive(node, nonce, true), PAXOS_REASON_INCARNATION);
-	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, 1), 0);
+	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, FUTURE), 0);
 }
 
 static void restart_with_the_same_boot_ends_the_features(struct kunit *test)
@@ -152,7 +156,7 @@ static void restart_with_the_same_boot_ends_the_features(struct kunit *test)
 	hello(node, 2, 1, 7, 0);
 	KUNIT_EXPECT_NE(test, question(node), 0);
 	KUNIT_EXPECT_EQ(test, receive(node, nonce, true), PAXOS_REASON_STALE);
-	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, 1), 0);
+	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, FUTURE), 0);
 }
 
 static void question_is_answered_and_not_believed(struct kunit *test)
@@ -161,15 +165,15 @@ static void question_is_answered_and_not_believed(struct kunit *test)
 	struct cluster_node *node = asking_node(test, &nonce);
 	const struct paxos_out *out;
 
-	node->core.config.release = (struct paxos_release){ 2, "3.4" };
+	node->core.config.release = (struct paxos_release){ FUTURE, "3.4" };
 	KUNIT_EXPECT_EQ(test, receive(node, nonce, false), PAXOS_REASON_OK);
 	out = cluster_out(node, PAXOS_WIRE_FEATURES, 0);
 	KUNIT_ASSERT_NOT_NULL(test, out);
 	KUNIT_EXPECT_TRUE(test, out->msg.features.answer);
 	KUNIT_EXPECT_EQ(test, out->msg.features.nonce, nonce);
-	KUNIT_EXPECT_EQ(test, out->msg.features.release.features, 2);
+	KUNIT_EXPECT_EQ(test, out->msg.features.release.features, FUTURE | PAXOS_FEATURES_ALWAYS);
 	KUNIT_EXPECT_STREQ(test, (const char *)out->msg.features.release.version, "3.4");
-	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, 1), 0);
+	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, FUTURE), 0);
 }
 
 static struct kunit_case features_cases[] = {

@@ -40,6 +40,8 @@ static struct cluster *new_cluster_with_a_leader(struct kunit *test, unsigned in
 	struct cluster *c = cluster_new_group(test, n);
 
 	cluster_lead(c, 2);
+	/* Its journal never writes, or a follower would count the two votes as a quorum. P18b */
+	cluster_core(c, 2)->volatile_store = false;
 	cluster_values(c, 2, value, OPEN, 50);
 	return c;
 }
@@ -100,6 +102,18 @@ static struct cluster *new_cluster_with_open_instances(struct kunit *test, u64 *
 	return c;
 }
 
+/* Get the nodes to which the last step has sent a message of @type. */
+static u64 receivers(const struct cluster_node *node, u8 type)
+{
+	const struct paxos_out *out;
+	unsigned int i;
+	u64 to = 0;
+
+	for (i = 0; (out = cluster_out(node, type, i)); i++)
+		to |= out->to;
+	return to;
+}
+
 static void expect_all(struct cluster *c)
 {
 	u64 s;
@@ -142,9 +156,14 @@ static void lost_accepts_are_sent_again(struct kunit *test)
 /* The leader sends DECIDED soon, and does not wait for the next heartbeat. P18a */
 static void decided_instances_are_announced_soon(struct kunit *test)
 {
+	/* Of five voters, none can count a pair. */
+	struct cluster *c = new_cluster_with_a_leader(test, 5);
 	u64 ballot, s;
-	struct cluster *c = new_cluster_with_open_instances(test, &ballot);
 
+	submit_at_node_2(c, 1, OPEN, ~0ULL);
+	cut_off_node_2(c);
+	ballot = prepare_ballot(c);
+	grant_ballot(c, ballot);
 	for (s = 1; s <= OPEN; s++)
 		adopt_value(c, ballot, s);
 	cluster_settle(c);
@@ -277,7 +296,7 @@ static void proposal_from_before_the_grant_continues(struct kunit *test)
 }
 
 /*
- * The leader fetches only one missing value at a time. Meanwhile, the owner can still propose
+ * The owner waits for only one missing value at a time. Meanwhile, it can still propose
  * values that the leader already has.
  */
 static void value_in_memory_does_not_wait_for_a_missing_one(struct kunit *test)
@@ -291,10 +310,11 @@ static void value_in_memory_does_not_wait_for_a_missing_one(struct kunit *test)
 	ballot = prepare_ballot(c);
 	grant_ballot(c, ballot);
 	KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, 1), 0);
-	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[0], PAXOS_WIRE_FETCH), 1);
+	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[0], PAXOS_WIRE_LEARN), 1);
 	KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, 2), -EBUSY);
 	KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, 3), 0);
-	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[0], PAXOS_WIRE_ACCEPT), 1);
+	KUNIT_EXPECT_EQ(test, receivers(c->node[0], PAXOS_WIRE_ACCEPT),
+			paxos_core_others(cluster_core(c, 1)));
 	KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, 4), 0);
 	cluster_settle(c);
 	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 1, 1, value[0]));
@@ -307,13 +327,13 @@ static void value_in_memory_does_not_wait_for_a_missing_one(struct kunit *test)
 }
 
 /*
- * The first FETCH goes to all voters, including node 2, which is cut off. Node 4 answers this
- * FETCH, so the next FETCH goes only to node 4.
+ * Node 3 has reported the highest vote, so the leader pulls its votes. But only node 4 has the
+ * values 2 and 3. The first FETCH goes to all voters, including node 2, which is cut off. Node 4
+ * answers this FETCH, so the next FETCH goes only to node 4.
  */
 static void voter_that_had_the_last_value_is_asked_first(struct kunit *test)
 {
 	struct cluster *c = new_cluster_with_a_leader(test, 5);
-	const struct paxos_out *out;
 	u64 ballot;
 
 	/* The first value reaches no other node. */
@@ -324,15 +344,11 @@ static void voter_that_had_the_last_value_is_asked_first(struct kunit *test)
 	ballot = prepare_ballot(c);
 	grant_ballot(c, ballot);
 	KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, 2), 0);
-	out = cluster_out(c->node[0], PAXOS_WIRE_FETCH, 0);
-	KUNIT_ASSERT_NOT_NULL(test, out);
-	KUNIT_EXPECT_EQ(test, out->to, paxos_core_others(cluster_core(c, 1)));
-	cluster_settle(c);
+	KUNIT_EXPECT_EQ(test, receivers(c->node[0], PAXOS_WIRE_LEARN), paxos_node_bit(3));
+	cluster_pass(c, 2 * PAXOS_RETRY_MS);
 	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 1, 2, value[1]));
 	KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, 3), 0);
-	out = cluster_out(c->node[0], PAXOS_WIRE_FETCH, 0);
-	KUNIT_ASSERT_NOT_NULL(test, out);
-	KUNIT_EXPECT_EQ(test, out->to, paxos_node_bit(4));
+	KUNIT_EXPECT_EQ(test, receivers(c->node[0], PAXOS_WIRE_FETCH), paxos_node_bit(4));
 	/* Node 4 is cut off, so the other voters are asked after a timeout. */
 	c->cut[3] = ~0ULL;
 	cluster_settle(c);
@@ -358,8 +374,10 @@ static void lowest_instance_does_not_wait_for_later_ones(struct kunit *test)
 	ballot = prepare_ballot(c);
 	grant_ballot(c, ballot);
 	cluster_core(c, 1)->log.window_bytes = 4 * 50;
+	/* A stream would bring both values in order, so let the leader fetch them. */
+	c->losing = LOSES(LEARN);
 	KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, 2), 0);
-	cluster_settle(c);
+	cluster_pass(c, 4 * PAXOS_RETRY_MS);
 	for (s = 3; s <= OPEN; s++)
 		KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, s), 0);
 	cluster_settle(c);
@@ -369,6 +387,26 @@ static void lowest_instance_does_not_wait_for_later_ones(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, 2), 0);
 	cluster_pass(c, 1000);
 	expect_all(c);
+}
+
+/* The pulled values exceed window_bytes, so a value has room only when its turn has come. P36 */
+static void pulled_values_are_finished_in_a_full_window(struct kunit *test)
+{
+	struct cluster *c = new_cluster_with_a_leader(test, 3);
+	u64 ballot, s;
+
+	submit_at_node_2(c, 1, 2, paxos_node_bit(3));
+	submit_at_node_2(c, 3, OPEN - 2, ~0ULL);
+	cut_off_node_2(c);
+	ballot = prepare_ballot(c);
+	grant_ballot(c, ballot);
+	cluster_core(c, 1)->log.window_bytes = 4 * 50;
+	for (s = 1; s <= OPEN; s++) {
+		KUNIT_EXPECT_EQ(test, adopt_value(c, ballot, s), 0);
+		cluster_settle(c);
+	}
+	expect_all(c);
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FETCH], 0);
 }
 
 /*
@@ -426,6 +464,7 @@ static struct kunit_case finish_cases[] = {
 	KUNIT_CASE(value_in_memory_does_not_wait_for_a_missing_one),
 	KUNIT_CASE(voter_that_had_the_last_value_is_asked_first),
 	KUNIT_CASE(lowest_instance_does_not_wait_for_later_ones),
+	KUNIT_CASE(pulled_values_are_finished_in_a_full_window),
 	KUNIT_CASE(lowest_instance_is_repeated_soon),
 	KUNIT_CASE(grant_begins_above_a_value_that_is_being_fetched),
 	{}

@@ -636,26 +636,62 @@ static void long_value_leaves_in_portions(struct kunit *test)
 		cluster_pass(c, 5);
 		KUNIT_EXPECT_EQ(test, cluster_core(c, 3)->log.prefix, id);
 	}
-	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FRAGMENT], 5 * 32);
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FETCH], 0);
 }
 
-/* cluster_step() fails the test if the queue overflows. */
-static void large_window_does_not_overflow_the_queue(struct kunit *test)
+/* Node @from asks @node for all fragments of @value, as the chosen value of @instance. */
+static enum paxos_reason receive_fetch(struct cluster_node *node, u8 from, u64 instance,
+				       struct paxos_value *value)
 {
-	struct cluster *c = cluster_new_group(test, 5);
-	u32 i, most = 0;
+	struct paxos_entry entry = {
+		.instance = instance, .ballot = PAXOS_BALLOT_CHOSEN, .id = value->id,
+	};
+	const struct paxos_msg msg = {
+		.type = PAXOS_WIRE_FETCH, .n_entries = 1, .entry = &entry, .fetch.missing = U32_MAX,
+	};
+	struct paxos_log *log = &node->core.log;
+	enum paxos_reason reason;
+	struct paxos_slot *slot = paxos_log_slot(log, instance, &reason);
 
-	cluster_lead(c, 1);
-	c->losing = BIT_ULL(PAXOS_WIRE_HEARTBEAT) | BIT_ULL(PAXOS_WIRE_HELLO);
-	submit_at(c, 1, 60, 4 * PAXOS_WIRE_FRAGMENT_SIZE);
-	cluster_pass(c, 10);
-	KUNIT_ASSERT_LT(test, cluster_core(c, 1)->log.prefix, 10);
-	c->node[0]->unlimited = true;
-	for (i = 0; i < 4; i++) {
-		cluster_tick(c->node[0], c->now);
-		most = max(most, cluster_core(c, 1)->transfer.n);
+	KUNIT_ASSERT_NOT_NULL(node->test, slot);
+	if (!slot->chosen)
+		paxos_log_set_chosen(log, slot, value);
+	return cluster_receive(node, from, &msg);
+}
+
+static void fetched_value_leaves_in_portions(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+	struct cluster_node *node = c->node[0];
+
+	KUNIT_EXPECT_EQ(test, receive_fetch(node, 2, 2, cluster_value(node, 1, PAXOS_VALUE_MAX)),
+			PAXOS_REASON_OK);
+	KUNIT_EXPECT_GT(test, cluster_outs(node, PAXOS_WIRE_FRAGMENT), 0);
+	KUNIT_EXPECT_LE(test, cluster_outs(node, PAXOS_WIRE_FRAGMENT), 12);
+	cluster_pass(c, 5);
+	KUNIT_EXPECT_GT(test, c->delivered[PAXOS_WIRE_FRAGMENT], 0);
+	KUNIT_EXPECT_EQ(test, node->core.transfer.n, 0);
+}
+
+/* cluster_step() fails the test if the queue overflows. P36 */
+static void fetches_do_not_overflow_the_queue(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 5);
+	struct paxos_value *value = cluster_value(node, 1, 12 * PAXOS_WIRE_FRAGMENT_SIZE);
+	enum paxos_reason reason = PAXOS_REASON_OK;
+	u64 instance;
+	u8 from;
+
+	node->unlimited = false;
+	cluster_tick(node, 1);
+	for (from = 2; from <= 5; from++) {
+		for (instance = 2; instance <= CLUSTER_WINDOW; instance++)
+			reason = receive_fetch(node, from, instance, value);
+		KUNIT_EXPECT_EQ(test, reason, PAXOS_REASON_RATE);
+		/* One member leaves room for another. */
+		KUNIT_EXPECT_LE(test, node->core.transfer.n, (from - 1) * PAXOS_TRANSFER_A_NODE);
 	}
-	KUNIT_EXPECT_GT(test, most, PAXOS_TRANSFER_QUEUE / 2);
+	KUNIT_EXPECT_GT(test, node->core.transfer.n, PAXOS_TRANSFER_A_NODE);
 }
 
 /* The slow voter gets each value once, and does not ask for values that are on their way. */
@@ -720,72 +756,33 @@ static void slow_decision_repeats_only_the_last_submission(struct kunit *test)
 {
 	struct cluster *c = new_led_group(test);
 
-	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPTED);
+	/* An ACCEPT would acknowledge the values. */
+	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPT);
 	submit_at(c, 2, 8, PAXOS_INLINE_MAX);
 	cluster_pass(c, 40);
 	/* The eight values, the last one again, and the leader's answer. */
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 8 + 2);
 }
 
-/* Node 2 repeats a value, and decides it without the answer. Returns that answer in @msg. */
-static struct cluster *decide_before_answer(struct kunit *test, struct paxos_msg *msg)
-{
-	struct cluster *c = new_led_group(test);
-	const struct paxos_core *core = cluster_core(c, 2);
-	u32 ms;
-
-	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPT);
-	submit_at(c, 2, 1, 10);
-	cluster_settle(c);
-	c->losing |= BIT_ULL(PAXOS_WIRE_SUBMIT);
-	cluster_pass(c, 40);
-	msg->submit.answer = true;
-	msg->submit.ballot = core->submissions.ballot;
-	msg->submit.number = core->submissions.probed;
-	KUNIT_ASSERT_NE(test, msg->submit.number, 0);
-	c->losing = BIT_ULL(PAXOS_WIRE_SUBMIT);
-	for (ms = 0; ms < 200 && !core->log.prefix; ms++)
-		cluster_pass(c, 1);
-	KUNIT_ASSERT_EQ(test, core->log.prefix, 1);
-	return c;
-}
-
-static void answer_that_a_decision_overtakes_shows_no_loss(struct kunit *test)
-{
-	struct paxos_msg answer = { .type = PAXOS_WIRE_SUBMIT };
-	struct cluster *c = decide_before_answer(test, &answer);
-
-	submit_at(c, 2, 1, 20);
-	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 1, &answer), PAXOS_REASON_OK);
-	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[1], PAXOS_WIRE_SUBMIT), 0);
-	/* Only one such answer was due, so the next one shows a loss. */
-	cluster_receive(c->node[1], 1, &answer);
-	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[1], PAXOS_WIRE_SUBMIT), 1);
-}
-
-static void same_answer_after_a_timeout_shows_a_loss(struct kunit *test)
-{
-	struct paxos_msg answer = { .type = PAXOS_WIRE_SUBMIT };
-	struct cluster *c = decide_before_answer(test, &answer);
-
-	cluster_pass(c, PAXOS_RETRY_MAX_MS);
-	submit_at(c, 2, 1, 20);
-	cluster_receive(c->node[1], 1, &answer);
-	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[1], PAXOS_WIRE_SUBMIT), 1);
-}
-
-static void repeated_learn_shrinks_the_window_of_the_source(struct kunit *test)
+static void learn_that_reports_a_loss_shrinks_the_window_of_the_source(struct kunit *test)
 {
 	struct cluster *c = new_led_group(test);
 	const struct paxos_flow *f = flow_to(cluster_core(c, 1), 3);
-	const struct paxos_msg msg = { .type = PAXOS_WIRE_LEARN, .learn = { 1, 1 } };
+	struct paxos_msg msg = {
+		.type = PAXOS_WIRE_LEARN, .learn = { .from = 1, .upto = 1, .stream = 9 },
+	};
 	u32 before;
 
 	submit_at(c, 1, 1, 10);
 	cluster_pass(c, 5);
 	before = f->cc.window;
 	cluster_receive(c->node[0], 3, &msg);
+	/* A request for a gap may also be a probe, or ask for what no stream has sent. */
+	msg.learn.upto = PAXOS_WIRE_PULL_BLOCK;
+	msg.learn.wanted = 1;
+	cluster_receive(c->node[0], 3, &msg);
 	KUNIT_EXPECT_EQ(test, f->cc.window, before);
+	msg.learn.lost = true;
 	cluster_receive(c->node[0], 3, &msg);
 	KUNIT_EXPECT_LT(test, f->cc.window, before);
 }
@@ -891,14 +888,13 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(standing_host_queue_lowers_the_limit),
 	KUNIT_CASE(flow_takes_a_share_only_beside_other_traffic),
 	KUNIT_CASE(long_value_leaves_in_portions),
-	KUNIT_CASE(large_window_does_not_overflow_the_queue),
+	KUNIT_CASE(fetched_value_leaves_in_portions),
+	KUNIT_CASE(fetches_do_not_overflow_the_queue),
 	KUNIT_CASE(slow_voter_trails_without_slowing_the_quorum),
 	KUNIT_CASE(voter_gets_no_values_while_it_does_not_vote),
 	KUNIT_CASE(gap_in_the_votes_is_repeated_before_the_timeout),
 	KUNIT_CASE(slow_decision_repeats_only_the_last_submission),
-	KUNIT_CASE(answer_that_a_decision_overtakes_shows_no_loss),
-	KUNIT_CASE(same_answer_after_a_timeout_shows_a_loss),
-	KUNIT_CASE(repeated_learn_shrinks_the_window_of_the_source),
+	KUNIT_CASE(learn_that_reports_a_loss_shrinks_the_window_of_the_source),
 	KUNIT_CASE(fetch_of_some_fragments_shrinks_the_window),
 	KUNIT_CASE(lost_submit_shrinks_the_window),
 	KUNIT_CASE(accept_of_a_later_step_asks_for_a_check),

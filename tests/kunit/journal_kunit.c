@@ -1114,8 +1114,8 @@ static void old_journal_never_votes(struct kunit *test)
 
 	put(b, 1, 1, 11, 8);
 	write_once(b, 0);
-	KUNIT_ASSERT_EQ(test, cluster_outs(b->node, PAXOS_WIRE_HELLO), 1);
-	seen = cluster_out(b->node, PAXOS_WIRE_HELLO, 0)->msg.hello.batch;
+	KUNIT_ASSERT_EQ(test, cluster_outs(b->node, PAXOS_WIRE_ACCEPTED), 1);
+	seen = cluster_out(b->node, PAXOS_WIRE_ACCEPTED, 0)->msg.accepted.batch;
 	b->block[b->last] = NULL;
 	/*
 	 * The node learns values, and writes new batches for them. These batches must not hide that
@@ -1306,14 +1306,12 @@ static void batch_of_a_member_with_any_id_survives(struct kunit *test)
 	}
 }
 
-static void vote_carries_the_batch_to_a_member_that_takes_it(struct kunit *test)
+static void vote_carries_the_batch_to_a_member_that_was_heard(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
 	struct paxos_peer *peer = paxos_core_peer(b->core, 2);
 
 	hello(b, 2, 0, 0);
-	b->core->config.release.features = PAXOS_FEATURE_BATCH;
-	peer->features.release.features = PAXOS_FEATURE_BATCH;
 	put(b, 1, 1, 11, 8);
 	write_once(b, 0);
 	KUNIT_EXPECT_EQ(test, cluster_outs(b->node, PAXOS_WIRE_HELLO), 0);
@@ -1884,7 +1882,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(no_ops_are_shared_again),
 	KUNIT_CASE(highest_batch_of_a_member_survives),
 	KUNIT_CASE(batch_of_a_member_with_any_id_survives),
-	KUNIT_CASE(vote_carries_the_batch_to_a_member_that_takes_it),
+	KUNIT_CASE(vote_carries_the_batch_to_a_member_that_was_heard),
 	KUNIT_CASE(batch_in_a_vote_is_remembered),
 	KUNIT_CASE(trim_waits_until_a_quorum_has_saved),
 	KUNIT_CASE(group_from_an_old_journal_is_recovered_and_survives),

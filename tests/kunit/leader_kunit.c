@@ -151,11 +151,11 @@ static void values_are_chosen_in_one_round_trip(struct kunit *test)
 
 /*
  * If the leader soon sends another ACCEPT, this ACCEPT announces the decision, and the leader sends
- * no DECIDED. P18a
+ * no DECIDED. Of five voters, none can count a pair. P18a
  */
 static void next_accept_announces_decided_instances(struct kunit *test)
 {
-	struct cluster *c = cluster_new_group(test, 3);
+	struct cluster *c = cluster_new_group(test, 5);
 	struct paxos_value *value[2];
 
 	make_leader(c, 1);

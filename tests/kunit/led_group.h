@@ -5,8 +5,6 @@
 
 #include "cluster.h"
 
-#define OLD_FEATURES	(PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH)
-#define FEATURES	(OLD_FEATURES | PAXOS_FEATURE_PAIR)
 #define SHORT		10
 
 struct store {

@@ -27,8 +27,6 @@ static struct bed new_bed(struct kunit *test, u32 lost)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
 
-	node->core.config.release.features = PAXOS_FEATURE_LONG;
-	node->core.peer[1].features.release.features = PAXOS_FEATURE_LONG;
 	return (struct bed){
 		.node = node, .trained = MEMBER, .loses_values = true, .lost = lost, .seed = 1,
 	};
@@ -128,14 +126,13 @@ static void full_queue_keeps_the_trains(struct kunit *test)
 	}
 }
 
-static void trial_needs_trains_loss_and_the_feature(struct kunit *test)
+static void trial_needs_trains_and_loss(struct kunit *test)
 {
-	struct bed bed[] = { new_bed(test, TRAIN), new_bed(test, TRAIN), new_bed(test, TRAIN) };
+	struct bed bed[] = { new_bed(test, TRAIN), new_bed(test, TRAIN) };
 	size_t i;
 
 	bed[0].trained = 0;
 	bed[1].loses_values = false;
-	bed[2].node->core.peer[1].features.release.features = 0;
 	for (i = 0; i < ARRAY_SIZE(bed); i++) {
 		KUNIT_EXPECT_EQ(test, pass(&bed[i], 5000), 0);
 		KUNIT_EXPECT_EQ(test, bed[i].trials, 0);
@@ -159,7 +156,7 @@ static struct kunit_case offload_cases[] = {
 	KUNIT_CASE(trials_become_rare_and_find_the_mended_device),
 	KUNIT_CASE(random_loss_keeps_the_trains),
 	KUNIT_CASE(full_queue_keeps_the_trains),
-	KUNIT_CASE(trial_needs_trains_loss_and_the_feature),
+	KUNIT_CASE(trial_needs_trains_and_loss),
 	KUNIT_CASE(tick_begins_a_trial_and_plans_its_end),
 	{}
 };

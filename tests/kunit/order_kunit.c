@@ -38,7 +38,7 @@ static void submit(struct cluster *c, u8 at, u32 n, u32 length)
 }
 
 /* Node 1 leads. With @reorders, the paths from and to it have shuffled datagrams. */
-static struct cluster *new_group(struct kunit *test, u64 features, bool reorders)
+static struct cluster *new_group(struct kunit *test, bool reorders)
 {
 	struct cluster *c = cluster_new(test, 3);
 	u8 id;
@@ -49,7 +49,6 @@ static struct cluster *new_group(struct kunit *test, u64 features, bool reorders
 	c->route = 1472;
 	for (id = 1; id <= 3; id++) {
 		c->node[id - 1]->unlimited = true;
-		cluster_core(c, id)->config.release.features = features;
 		cluster_add_members(c, id, 0);
 	}
 	cluster_pass(c, 10);
@@ -72,9 +71,9 @@ static struct cluster *new_group(struct kunit *test, u64 features, bool reorders
 }
 
 /* Submit values while all datagrams are shuffled, and expect neither a repair nor a wait. */
-static void expect_no_repair(struct kunit *test, u64 features, u8 at, u32 n, u32 length)
+static void expect_no_repair(struct kunit *test, u8 at, u32 n, u32 length)
 {
-	struct cluster *c = new_group(test, features, true);
+	struct cluster *c = new_group(test, true);
 	const u64 prefix = cluster_core(c, 1)->log.prefix + n;
 	const u64 rewound_at = cluster_core(c, 2)->submissions.rewound_at;
 	u8 id;
@@ -96,22 +95,17 @@ static void expect_no_repair(struct kunit *test, u64 features, u8 at, u32 n, u32
 
 static void shuffled_parts_need_no_repair(struct kunit *test)
 {
-	expect_no_repair(test, PAXOS_FEATURE_LONG, 1, 8, 5000);
-}
-
-static void shuffled_fragments_need_no_repair(struct kunit *test)
-{
-	expect_no_repair(test, 0, 1, 8, 5000);
+	expect_no_repair(test, 1, 8, 5000);
 }
 
 static void shuffled_short_submissions_need_no_repair(struct kunit *test)
 {
-	expect_no_repair(test, PAXOS_FEATURE_LONG, 2, 24, 1000);
+	expect_no_repair(test, 2, 24, 1000);
 }
 
 static void shuffled_long_submissions_need_no_repair(struct kunit *test)
 {
-	expect_no_repair(test, PAXOS_FEATURE_LONG, 2, 8, 5000);
+	expect_no_repair(test, 2, 8, 5000);
 }
 
 /* Returns the ms until node 2 asks for a lost part. */
@@ -129,12 +123,12 @@ static u32 time_to_fetch(struct cluster *c)
 
 static void loss_on_an_ordered_path_is_repaired_at_once(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, time_to_fetch(new_group(test, PAXOS_FEATURE_LONG, false)), 0);
+	KUNIT_EXPECT_EQ(test, time_to_fetch(new_group(test, false)), 0);
 }
 
 static void loss_on_a_reordering_path_is_repaired_after_the_window(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	struct cluster *c = new_group(test, true);
 
 	KUNIT_EXPECT_EQ(test, time_to_fetch(c), 1);
 	cluster_pass(c, 100);
@@ -165,7 +159,7 @@ static u32 delay_part(struct cluster *c, u32 ms)
 
 static void window_follows_the_reordering(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	struct cluster *c = new_group(test, true);
 	int i;
 
 	KUNIT_EXPECT_GT(test, delay_part(c, 4), 0);
@@ -180,9 +174,9 @@ static void window_follows_the_reordering(struct kunit *test)
 	KUNIT_EXPECT_LT(test, order_at(c, 2, 1)->window, 13 * MS);
 }
 
-static void submissions_behind_a_loss_are_sent_again_once(struct kunit *test)
+static void submissions_behind_a_loss_are_not_sent_again(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	struct cluster *c = new_group(test, true);
 	const u64 prefix = cluster_core(c, 1)->log.prefix + 16;
 
 	submit(c, 2, 1, 1000);
@@ -196,13 +190,13 @@ static void submissions_behind_a_loss_are_sent_again_once(struct kunit *test)
 	submit(c, 2, 13, 1000);
 	cluster_pass(c, 5);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, prefix);
-	/* The 13, one answer, and 15 again. */
-	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 13 + 1 + 15);
+	/* The 13, one answer, and the lost one. */
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 13 + 1 + 1);
 }
 
 static void late_datagram_does_not_prolong_the_wait_of_others(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	struct cluster *c = new_group(test, true);
 	struct cluster_datagram **at, *late;
 	u64 since;
 
@@ -228,7 +222,7 @@ static void late_datagram_does_not_prolong_the_wait_of_others(struct kunit *test
 
 static void false_sequence_number_blocks_no_submission(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	struct cluster *c = new_group(test, true);
 	const u64 prefix = cluster_core(c, 1)->log.prefix;
 
 	order_at(c, 1, 2)->resumed = U64_MAX / 2;
@@ -239,7 +233,7 @@ static void false_sequence_number_blocks_no_submission(struct kunit *test)
 
 static void held_datagrams_are_limited_and_freed(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_FEATURE_LONG, true);
+	struct cluster *c = new_group(test, true);
 	const struct paxos_holding *all = &cluster_core(c, 2)->holding;
 
 	c->node[2]->down = true;
@@ -254,13 +248,12 @@ static void held_datagrams_are_limited_and_freed(struct kunit *test)
 
 static struct kunit_case order_cases[] = {
 	KUNIT_CASE(shuffled_parts_need_no_repair),
-	KUNIT_CASE(shuffled_fragments_need_no_repair),
 	KUNIT_CASE(shuffled_short_submissions_need_no_repair),
 	KUNIT_CASE(shuffled_long_submissions_need_no_repair),
 	KUNIT_CASE(loss_on_an_ordered_path_is_repaired_at_once),
 	KUNIT_CASE(loss_on_a_reordering_path_is_repaired_after_the_window),
 	KUNIT_CASE(window_follows_the_reordering),
-	KUNIT_CASE(submissions_behind_a_loss_are_sent_again_once),
+	KUNIT_CASE(submissions_behind_a_loss_are_not_sent_again),
 	KUNIT_CASE(late_datagram_does_not_prolong_the_wait_of_others),
 	KUNIT_CASE(false_sequence_number_blocks_no_submission),
 	KUNIT_CASE(held_datagrams_are_limited_and_freed),

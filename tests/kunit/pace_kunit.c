@@ -184,7 +184,7 @@ static void members_get_their_turn_while_a_voter_is_late(struct kunit *test)
 	 * If the pace limit has not helped for a long time, the leader removes the limit, because
 	 * node 3 may never catch up.
 	 */
-	cluster_core(c, 1)->grant.pace.failed += 13;
+	cluster_core(c, 1)->grant.pace.failed = 14;
 	run(c, 8000);
 	KUNIT_EXPECT_EQ(test, core->grant.pace.limit, 0);
 }

@@ -14,23 +14,14 @@ static const struct store stores[] = {
 
 KUNIT_ARRAY_PARAM_DESC(stores, stores, desc);
 
-static struct cluster *new_nodes(struct kunit *test, u8 n)
-{
-	struct cluster *c = cluster_new(test, n);
-
-	for (; n; n--)
-		cluster_core(c, n)->config.release.features = FEATURES;
-	return c;
-}
-
 static struct cluster *new_trio(struct kunit *test)
 {
-	return start(new_nodes(test, 3), 0);
+	return start(cluster_new(test, 3), 0);
 }
 
 static struct cluster *new_five(struct kunit *test, u8 quorum_1, u8 quorum_2)
 {
-	struct cluster *c = new_nodes(test, 5);
+	struct cluster *c = cluster_new(test, 5);
 	u8 id;
 
 	for (id = 1; id <= c->n; id++) {
@@ -38,6 +29,18 @@ static struct cluster *new_five(struct kunit *test, u8 quorum_1, u8 quorum_2)
 		cluster_core(c, id)->config.quorum_2 = quorum_2;
 	}
 	return start(c, 0);
+}
+
+/* Does a read end without the word of a third node? */
+static bool reads_as_a_pair(struct cluster *c, u8 id)
+{
+	const u64 cut = c->cut[id - 1];
+	bool done;
+
+	c->cut[id - 1] |= ~paxos_node_bit(1);
+	done = reads_without_heartbeat(c, id);
+	c->cut[id - 1] = cut;
+	return done;
 }
 
 /* Give node 2 an ACCEPT without VOTED, and let it write its vote. */
@@ -108,7 +111,7 @@ static void voter_that_is_down_adds_no_round_trip(struct kunit *test)
 		append(c, 2, SHORT);
 		cluster_run(c, 2, write_journals);
 		KUNIT_EXPECT_EQ(test, c->node[1]->n_done, i);
-		KUNIT_EXPECT_TRUE(test, reads_without_heartbeat(c, 2));
+		KUNIT_EXPECT_TRUE(test, reads_as_a_pair(c, 2));
 		pass(c, 50);
 	}
 }
@@ -169,7 +172,7 @@ static void leader_is_no_pair_with_itself(struct kunit *test)
 	struct cluster *c = new_trio(test);
 	struct paxos_value *value;
 
-	KUNIT_EXPECT_FALSE(test, reads_without_heartbeat(c, 1));
+	KUNIT_EXPECT_FALSE(test, reads_as_a_pair(c, 1));
 	c->cut[0] = ~0ULL;
 	value = append(c, 1, SHORT);
 	settle(c);
@@ -186,7 +189,7 @@ static void two_of_five_neither_decide_nor_confirm(struct kunit *test)
 	struct cluster *c = new_five(test, 0, 0);
 	struct paxos_value *value;
 
-	KUNIT_EXPECT_FALSE(test, reads_without_heartbeat(c, 2));
+	KUNIT_EXPECT_FALSE(test, reads_as_a_pair(c, 2));
 	c->loses = is_vote_for_leader;
 	value = append(c, 2, SHORT);
 	settle(c);
@@ -202,7 +205,7 @@ static void either_quorum_of_two_confirms_and_the_second_decides(struct kunit *t
 	for (quorum_2 = 2; quorum_2 <= 4; quorum_2 += 2) {
 		struct cluster *c = new_five(test, 6 - quorum_2, quorum_2);
 
-		KUNIT_EXPECT_TRUE(test, reads_without_heartbeat(c, 2));
+		KUNIT_EXPECT_TRUE(test, reads_as_a_pair(c, 2));
 		c->loses = is_vote_for_leader;
 		append(c, 2, SHORT);
 		settle(c);
@@ -295,7 +298,7 @@ static void follower_on_hold_neither_counts_nor_confirms(struct kunit *test)
 	hold(c, 2);
 	KUNIT_EXPECT_EQ(test, give_notice(c, ballot_of(c), 2, value), PAXOS_REASON_NON_VOTING);
 	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 1);
-	KUNIT_EXPECT_FALSE(test, reads_without_heartbeat(c, 2));
+	KUNIT_EXPECT_FALSE(test, reads_as_a_pair(c, 2));
 }
 
 static void leader_on_hold_sends_no_notice(struct kunit *test)
@@ -391,10 +394,13 @@ static void voter_with_a_higher_promise_confirms_no_read(struct kunit *test)
 	struct cluster *c = new_trio(test);
 	const struct paxos_barrier *b;
 
-	KUNIT_EXPECT_TRUE(test, reads_without_heartbeat(c, 2));
+	KUNIT_EXPECT_TRUE(test, reads_as_a_pair(c, 2));
 	decide_behind_the_leader(c);
 	b = begin_read(c, 2);
 	settle(c);
+	KUNIT_EXPECT_FALSE(test, b->done);
+	/* The polls fail, so the leader asks the voters with a heartbeat. */
+	pass(c, 3);
 	KUNIT_EXPECT_FALSE(test, b->done);
 	KUNIT_EXPECT_EQ(test, c->node[0]->grant_end, PAXOS_GRANT_OUTBID);
 }
@@ -408,17 +414,21 @@ static void voter_that_lost_its_state_confirms_no_read(struct kunit *test)
 	c->node[2]->down = true;
 	c->losing = 0;
 	cluster_restart(c, 2);
-	cluster_core(c, 2)->config.release.features = FEATURES;
 	cluster_add_members(c, 2, 0);
 	pass(c, 30);
 	KUNIT_ASSERT_EQ(test, prefix_of(c, 2), 1);
-	KUNIT_EXPECT_FALSE(test, reads_without_heartbeat(c, 2));
+	KUNIT_EXPECT_FALSE(test, reads_as_a_pair(c, 2));
+	/* Nor does its answer to the leader's heartbeat count, when its polls have failed. */
+	cluster_core(c, 2)->questions.polls_fail = true;
+	begin_read(c, 2);
+	pass(c, 3);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.reads.members, paxos_node_bit(2));
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->barriers.count, 2);
 }
 
 static void loyal_question_of_an_unknown_sender_is_dropped(struct kunit *test)
 {
-	struct cluster *c = start(new_nodes(test, 4), 1);
+	struct cluster *c = start(cluster_new(test, 4), 1);
 
 	memset(&c->msg, 0, sizeof(c->msg));
 	c->msg.type = PAXOS_WIRE_BARRIER;
@@ -431,14 +441,14 @@ static void loyal_question_of_an_unknown_sender_is_dropped(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[0], PAXOS_WIRE_BARRIER), 1);
 }
 
-static void learner_reads_with_a_heartbeat(struct kunit *test)
+static void learner_is_no_pair_with_the_leader(struct kunit *test)
 {
-	struct cluster *c = start(new_nodes(test, 4), 1);
+	struct cluster *c = start(cluster_new(test, 4), 1);
 	const struct paxos_barrier *b = begin_read(c, 4);
 
 	settle(c);
 	KUNIT_EXPECT_TRUE(test, b->done);
-	KUNIT_EXPECT_FALSE(test, reads_without_heartbeat(c, 4));
+	KUNIT_EXPECT_FALSE(test, reads_as_a_pair(c, 4));
 }
 
 static void read_covers_a_value_that_only_a_follower_has_counted(struct kunit *test)
@@ -463,7 +473,7 @@ static void read_covers_a_value_that_only_a_follower_has_counted(struct kunit *t
 
 static void loyal_question_waits_for_the_first_decision(struct kunit *test)
 {
-	struct cluster *c = elect(new_nodes(test, 3), 0);
+	struct cluster *c = elect(cluster_new(test, 3), 0);
 	const struct paxos_barrier *b;
 
 	c->loses = is_vote_for_leader;
@@ -502,13 +512,16 @@ static void relay_vouches_only_for_itself(struct kunit *test)
 {
 	struct cluster *c = new_trio(test);
 	const struct paxos_out *out;
+	unsigned int i;
+	u64 asked = 0;
 
 	decide_behind_the_leader(c);
 	ask_relay(c);
-	out = cluster_out(c->node[1], PAXOS_WIRE_BARRIER, 0);
-	KUNIT_ASSERT_NOT_NULL(test, out);
-	KUNIT_EXPECT_EQ(test, out->to, paxos_node_bit(1));
-	KUNIT_EXPECT_FALSE(test, out->msg.barrier.loyal);
+	for (i = 0; (out = cluster_out(c->node[1], PAXOS_WIRE_BARRIER, i)); i++) {
+		KUNIT_EXPECT_FALSE(test, out->msg.barrier.loyal);
+		asked |= out->to;
+	}
+	KUNIT_EXPECT_TRUE(test, asked & paxos_node_bit(1));
 }
 
 static void follower_counts_the_values_of_others_too(struct kunit *test)
@@ -534,7 +547,7 @@ static void reader_gets_decided_if_its_notice_was_left_out(struct kunit *test)
 	append(c, 1, SHORT);
 	append(c, 1, SHORT);
 	settle(c);
-	KUNIT_EXPECT_TRUE(test, reads_without_heartbeat(c, 2));
+	KUNIT_EXPECT_TRUE(test, reads_as_a_pair(c, 2));
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_DECIDED], has_journals(test) ? 1 : 0);
 }
 
@@ -555,7 +568,7 @@ static void leader_learns_a_pair_and_does_not_announce_it(struct kunit *test)
 
 static void two_fast_votes_are_no_pair(struct kunit *test)
 {
-	struct cluster *c = new_nodes(test, 3);
+	struct cluster *c = cluster_new(test, 3);
 	const struct paxos_slot *slot;
 	u8 id;
 
@@ -612,23 +625,17 @@ static void notice_before_its_value_counts(struct kunit *test)
 
 static void value_that_waits_for_the_flow_is_counted(struct kunit *test)
 {
-	int parts;
+	struct cluster *c = new_trio(test);
 
-	for (parts = 0; parts <= 1; parts++) {
-		struct cluster *c = new_trio(test);
-
-		if (!parts)
-			cluster_core(c, 1)->config.release.features &= ~PAXOS_FEATURE_LONG;
-		c->loses = is_vote_for_leader;
-		c->losing = BIT_ULL(PAXOS_WIRE_LEARN);
-		append(c, 1, PAXOS_VALUE_MAX);
-		write_journal(c, 1);
-		KUNIT_EXPECT_NE(test, cluster_core(c, 1)->grant.streams.unsent, 0);
-		KUNIT_EXPECT_EQ(test, cluster_outs(c->node[0], PAXOS_WIRE_ACCEPTED), 0);
-		pass(c, 10);
-		KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 2);
-		KUNIT_EXPECT_EQ(test, prefix_of(c, 1), 1);
-	}
+	c->loses = is_vote_for_leader;
+	c->losing = BIT_ULL(PAXOS_WIRE_LEARN);
+	append(c, 1, PAXOS_VALUE_MAX);
+	write_journal(c, 1);
+	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->grant.streams.unsent, 0);
+	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[0], PAXOS_WIRE_ACCEPTED), 0);
+	pass(c, 10);
+	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 2);
+	KUNIT_EXPECT_EQ(test, prefix_of(c, 1), 1);
 }
 
 static void submitter_gets_decided_if_a_disk_is_slow(struct kunit *test)
@@ -662,7 +669,7 @@ static void submitter_gets_decided_if_it_missed_an_earlier_value(struct kunit *t
 
 static void leader_announces_before_it_quiesces(struct kunit *test)
 {
-	struct cluster *c = start(new_nodes(test, 4), 1);
+	struct cluster *c = start(cluster_new(test, 4), 1);
 
 	cluster_send_liveness(c);
 	pass(c, 300);
@@ -680,58 +687,19 @@ static void leader_announces_before_it_quiesces(struct kunit *test)
 static void quiesced_leader_needs_a_loyal_question_or_a_heartbeat(struct kunit *test)
 {
 	struct cluster *c = new_trio(test);
+	const struct paxos_msg question = {
+		.type = PAXOS_WIRE_BARRIER,
+		.barrier = { .ballot = ballot_of(c), .number = 1 },
+	};
 
 	cluster_send_liveness(c);
 	pass(c, 300);
-	KUNIT_EXPECT_TRUE(test, reads_without_heartbeat(c, 2));
+	KUNIT_EXPECT_TRUE(test, reads_as_a_pair(c, 2));
 	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->grant.quiesce.active);
-	KUNIT_EXPECT_FALSE(test, reads_without_heartbeat(c, 1));
-}
-
-static bool expect_nothing_new(struct cluster *c, u8 to, struct paxos_out *out)
-{
-	const struct paxos_msg *msg = &out->msg;
-
-	if (cluster_core(c, to)->config.release.features & PAXOS_FEATURE_PAIR)
-		return false;
-	KUNIT_EXPECT_FALSE(c->test, msg->type == PAXOS_WIRE_ACCEPT && msg->accept.voted);
-	KUNIT_EXPECT_FALSE(c->test, msg->type == PAXOS_WIRE_BARRIER && msg->barrier.loyal);
-	KUNIT_EXPECT_FALSE(c->test, msg->type == PAXOS_WIRE_ACCEPTED && to != 1);
-	return false;
-}
-
-/* Let a node go on with an older release, as after a restart from its journal. */
-static struct cluster *new_trio_with_downgrade(struct kunit *test, u8 id)
-{
-	struct cluster *c = new_trio(test);
-
-	cluster_core(c, id)->config.release.features = OLD_FEATURES;
-	cluster_core(c, id)->config.boot++;
-	cluster_core(c, id)->hello_at = c->now;
-	pass(c, 30);
-	c->loses = expect_nothing_new;
-	return c;
-}
-
-static void downgraded_voter_gets_nothing_new_and_delays_no_other(struct kunit *test)
-{
-	struct cluster *c = new_trio_with_downgrade(test, 3);
-
-	append(c, 2, SHORT);
-	cluster_run(c, 2, write_journals);
-	KUNIT_EXPECT_EQ(test, c->node[1]->n_done, 1);
-	append(c, 3, SHORT);
-	settle(c);
-	KUNIT_EXPECT_EQ(test, c->node[2]->n_done, 1);
-}
-
-static void downgraded_leader_gets_no_loyal_question(struct kunit *test)
-{
-	struct cluster *c = new_trio_with_downgrade(test, 1);
-	const struct paxos_barrier *b = begin_read(c, 2);
-
-	settle(c);
-	KUNIT_EXPECT_TRUE(test, b->done);
+	KUNIT_EXPECT_FALSE(test, reads_as_a_pair(c, 1));
+	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[0], 3, &question), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[0], PAXOS_WIRE_BARRIER), 0);
+	KUNIT_EXPECT_FALSE(test, cluster_core(c, 1)->grant.quiesce.active);
 }
 
 #define BOTH_STORES(name)	KUNIT_CASE_PARAM(name, stores_gen_params)
@@ -759,7 +727,7 @@ static struct kunit_case pair_cases[] = {
 	BOTH_STORES(voter_with_a_higher_promise_confirms_no_read),
 	BOTH_STORES(voter_that_lost_its_state_confirms_no_read),
 	BOTH_STORES(loyal_question_of_an_unknown_sender_is_dropped),
-	BOTH_STORES(learner_reads_with_a_heartbeat),
+	BOTH_STORES(learner_is_no_pair_with_the_leader),
 	BOTH_STORES(read_covers_a_value_that_only_a_follower_has_counted),
 	BOTH_STORES(loyal_question_waits_for_the_first_decision),
 	BOTH_STORES(relay_asks_a_later_question),
@@ -775,8 +743,6 @@ static struct kunit_case pair_cases[] = {
 	BOTH_STORES(submitter_gets_decided_if_it_missed_an_earlier_value),
 	BOTH_STORES(leader_announces_before_it_quiesces),
 	BOTH_STORES(quiesced_leader_needs_a_loyal_question_or_a_heartbeat),
-	BOTH_STORES(downgraded_voter_gets_nothing_new_and_delays_no_other),
-	BOTH_STORES(downgraded_leader_gets_no_loyal_question),
 	{}
 };
 

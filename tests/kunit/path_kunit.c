@@ -52,8 +52,8 @@ static void decide(struct cluster *c, u8 at, u32 n, u32 length, u32 ms)
 	}
 }
 
-/* Node 1 leads, and has probed routes of @route bytes. The nodes in @old have no extensions. */
-static struct cluster *new_group(struct kunit *test, u16 route, u64 old, size_t longest)
+/* Node 1 leads, and has probed routes of @route bytes. */
+static struct cluster *new_group(struct kunit *test, u16 route, size_t longest)
 {
 	struct cluster *c = cluster_new(test, 3);
 	u8 id;
@@ -64,8 +64,6 @@ static struct cluster *new_group(struct kunit *test, u16 route, u64 old, size_t 
 	c->route = route;
 	for (id = 1; id <= 3; id++) {
 		c->node[id - 1]->unlimited = true;
-		if (!(old & paxos_node_bit(id)))
-			cluster_core(c, id)->config.release.features = PAXOS_FEATURE_LONG;
 		cluster_add_members(c, id, 0);
 	}
 	cluster_pass(c, 1100);
@@ -78,7 +76,7 @@ static struct cluster *new_group(struct kunit *test, u16 route, u64 old, size_t 
 
 static void long_values_fill_their_accepts(struct kunit *test)
 {
-	struct cluster *c = new_group(test, ETHERNET, 0, 0);
+	struct cluster *c = new_group(test, ETHERNET, 0);
 
 	KUNIT_EXPECT_EQ(test, net.widest, PAXOS_WIRE_MAX);
 	decide(c, 1, 10, 4096, 2);
@@ -92,7 +90,7 @@ static void long_values_fill_their_accepts(struct kunit *test)
 static void values_of_any_length_arrive_whole(struct kunit *test)
 {
 	static const u32 length[] = { 1024, 1025, 1312, 1313, 1984, 1985, 2624, 4097, 32768 };
-	struct cluster *c = new_group(test, ETHERNET, 0, 0);
+	struct cluster *c = new_group(test, ETHERNET, 0);
 	size_t i;
 
 	for (i = 0; i < ARRAY_SIZE(length); i++) {
@@ -101,20 +99,10 @@ static void values_of_any_length_arrive_whole(struct kunit *test)
 	}
 }
 
-static void member_without_the_feature_gets_fragments(struct kunit *test)
-{
-	struct cluster *c = new_group(test, ETHERNET, paxos_node_bit(3), 0);
-
-	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_PATH], 2);
-	decide(c, 1, 2, 4096, 2);
-	KUNIT_EXPECT_LE(test, net.widest, PAXOS_WIRE_MAX);
-	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FRAGMENT], 16);
-}
-
 /* Only node 2 can complete a quorum. A value's last part shows a loss before it at once. */
 static void lost_part_is_fetched(struct kunit *test)
 {
-	struct cluster *c = new_group(test, ETHERNET, 0, 0);
+	struct cluster *c = new_group(test, ETHERNET, 0);
 
 	c->node[2]->down = true;
 	for (net.lose = 1; net.lose <= 4; net.lose++) {
@@ -126,7 +114,7 @@ static void lost_part_is_fetched(struct kunit *test)
 
 static void vanishing_datagrams_become_short_and_later_long_again(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_WIRE_LONG, 0, 0);
+	struct cluster *c = new_group(test, PAXOS_WIRE_LONG, 0);
 
 	decide(c, 1, 4, 4096, 2);
 	KUNIT_EXPECT_EQ(test, net.widest, PAXOS_WIRE_LONG);
@@ -143,7 +131,7 @@ static void vanishing_datagrams_become_short_and_later_long_again(struct kunit *
 
 static void jumbo_host_finds_an_ethernet_path(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_WIRE_LONG, 0, ETHERNET);
+	struct cluster *c = new_group(test, PAXOS_WIRE_LONG, ETHERNET);
 
 	cluster_pass(c, 1000);
 	decide(c, 1, 1, 4096, 2);
@@ -153,7 +141,7 @@ static void jumbo_host_finds_an_ethernet_path(struct kunit *test)
 
 static void probe_is_as_long_as_the_window_allows(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_WIRE_LONG, 0, 0);
+	struct cluster *c = new_group(test, PAXOS_WIRE_LONG, 0);
 	struct paxos_outbox *ob = kunit_kzalloc(test, sizeof(*ob), GFP_KERNEL);
 	struct paxos_core *core = cluster_core(c, 1);
 
@@ -173,7 +161,7 @@ static void probe_is_as_long_as_the_window_allows(struct kunit *test)
 
 static void length_lasts_only_while_probes_arrive(struct kunit *test)
 {
-	struct cluster *c = new_group(test, ETHERNET, 0, 0);
+	struct cluster *c = new_group(test, ETHERNET, 0);
 	struct paxos_core *core = cluster_core(c, 1);
 
 	KUNIT_EXPECT_EQ(test, paxos_path_limit(core, VOTERS), ETHERNET);
@@ -185,7 +173,7 @@ static void length_lasts_only_while_probes_arrive(struct kunit *test)
 
 static void answer_from_before_a_loss_does_not_count(struct kunit *test)
 {
-	struct cluster *c = new_group(test, ETHERNET, 0, 0);
+	struct cluster *c = new_group(test, ETHERNET, 0);
 	struct paxos_core *core = cluster_core(c, 1);
 	struct paxos_msg msg = {
 		.type = PAXOS_WIRE_PATH,
@@ -200,8 +188,10 @@ static void answer_from_before_a_loss_does_not_count(struct kunit *test)
 
 static void restart_ends_the_length(struct kunit *test)
 {
-	struct cluster *c = new_group(test, ETHERNET, 0, 0);
+	struct cluster *c = new_group(test, ETHERNET, 0);
 
+	/* No new probe may confirm the length. */
+	c->losing = BIT_ULL(PAXOS_WIRE_PATH);
 	cluster_restart(c, 3);
 	cluster_add_members(c, 3, 0);
 	cluster_pass(c, 20);
@@ -209,14 +199,31 @@ static void restart_ends_the_length(struct kunit *test)
 			PAXOS_WIRE_MAX);
 }
 
+/* Node 2 fetches the last decided value from node 1. Returns the number of datagrams. */
+static unsigned int fetch_last_value(struct cluster *c)
+{
+	const struct paxos_log *log = &cluster_core(c, 1)->log;
+	struct paxos_entry entry = {
+		.instance = log->prefix,
+		.ballot = PAXOS_BALLOT_CHOSEN,
+		.id = paxos_log_find(log, log->prefix)->chosen->id,
+	};
+	const struct paxos_msg msg = {
+		.type = PAXOS_WIRE_FETCH, .n_entries = 1, .entry = &entry, .fetch.missing = U32_MAX,
+	};
+
+	KUNIT_EXPECT_EQ(c->test, cluster_receive(c->node[0], 2, &msg), PAXOS_REASON_OK);
+	return cluster_outs(c->node[0], PAXOS_WIRE_FRAGMENT);
+}
+
 static void long_datagram_has_several_fragments(struct kunit *test)
 {
-	struct cluster *c = new_group(test, PAXOS_WIRE_LONG, 0, 0);
+	struct cluster *c = new_group(test, PAXOS_WIRE_LONG, 0);
 
-	decide(c, 2, 1, 20000, 2);
-	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FRAGMENT], 20);
-	decide(c, 2, 1, 20000, 2);
-	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FRAGMENT], 3);
+	decide(c, 1, 1, 20000, 2);
+	KUNIT_EXPECT_EQ(test, fetch_last_value(c), 3);
+	paxos_path_doubt(cluster_core(c, 1), paxos_node_bit(2));
+	KUNIT_EXPECT_EQ(test, fetch_last_value(c), 20);
 }
 
 static enum paxos_reason receive_part(struct cluster_node *node, struct paxos_value *value,
@@ -293,7 +300,6 @@ static void vote_has_every_byte_whatever_parts_come(struct kunit *test)
 static struct kunit_case path_cases[] = {
 	KUNIT_CASE(long_values_fill_their_accepts),
 	KUNIT_CASE(values_of_any_length_arrive_whole),
-	KUNIT_CASE(member_without_the_feature_gets_fragments),
 	KUNIT_CASE(lost_part_is_fetched),
 	KUNIT_CASE(vanishing_datagrams_become_short_and_later_long_again),
 	KUNIT_CASE(jumbo_host_finds_an_ethernet_path),

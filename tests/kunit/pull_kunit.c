@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
-/* P20, P35, P41: catching up in a stream, and the successor of a leader that resigns. */
+/* P20, P35: catching up in a stream, and the successor of a leader that resigns. */
 
 #include "cluster.h"
 #include "core/replica/catchup.h"
 #include "core/transport/flow.h"
 #include "core/types/ballot.h"
-
-#define ALL	(PAXOS_FEATURE_LONG | PAXOS_FEATURE_STREAM | PAXOS_FEATURE_SUCCESSOR)
 
 /* The faults and the statistics of the network in the running test. */
 static struct {
@@ -31,8 +29,8 @@ static bool pull_loses(struct cluster *c, u8 to, struct paxos_out *out)
 	       ++pulled.streamed == pulled.lose;
 }
 
-/* Node 1 leads. The nodes in @old have the features of release 0.2. */
-static struct cluster *pull_group(struct kunit *test, u64 old)
+/* Node 1 leads. */
+static struct cluster *pull_group(struct kunit *test)
 {
 	struct cluster *c = cluster_new(test, 3);
 	u8 id;
@@ -42,8 +40,6 @@ static struct cluster *pull_group(struct kunit *test, u64 old)
 	c->route = 1472;
 	for (id = 1; id <= 3; id++) {
 		c->node[id - 1]->unlimited = true;
-		cluster_core(c, id)->config.release.features =
-			old & paxos_node_bit(id) ? PAXOS_FEATURE_LONG : ALL;
 		cluster_add_members(c, id, 0);
 	}
 	cluster_pass(c, 1100);
@@ -85,7 +81,7 @@ static void miss_values(struct cluster *c, u32 n, u32 length, u32 ms)
 static void values_of_any_length_come_unfetched(struct kunit *test)
 {
 	static const u32 length[] = { 8, 1024, 1025, 1320, 4097, 32768 };
-	struct cluster *c = pull_group(test, 0);
+	struct cluster *c = pull_group(test);
 	size_t i;
 
 	for (i = 0; i < ARRAY_SIZE(length); i++) {
@@ -95,23 +91,9 @@ static void values_of_any_length_come_unfetched(struct kunit *test)
 	}
 }
 
-static void release_without_streams_catches_up_and_serves(struct kunit *test)
-{
-	static const u64 old[] = { 4, 1 | 2 };
-	size_t i;
-
-	for (i = 0; i < ARRAY_SIZE(old); i++) {
-		struct cluster *c = pull_group(test, old[i]);
-
-		miss_values(c, 6, 2000, 2);
-		KUNIT_EXPECT_EQ(test, pulled.pulls + pulled.streamed, 0);
-		KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FETCH], 6);
-	}
-}
-
 static void gap_is_repaired_before_the_timeout(struct kunit *test)
 {
-	struct cluster *c = pull_group(test, 0);
+	struct cluster *c = pull_group(test);
 
 	for (pulled.lose = 1; pulled.lose <= 3; pulled.lose++) {
 		miss_values(c, 4, 1000, 4);
@@ -123,7 +105,7 @@ static void gap_is_repaired_before_the_timeout(struct kunit *test)
 
 static void lost_end_is_repaired_after_the_timeout(struct kunit *test)
 {
-	struct cluster *c = pull_group(test, 0);
+	struct cluster *c = pull_group(test);
 
 	pulled.lose = 4;
 	miss_values(c, 4, 1000, PAXOS_RETRY_MS + 2);
@@ -132,7 +114,7 @@ static void lost_end_is_repaired_after_the_timeout(struct kunit *test)
 
 static void trimmed_sources_are_not_asked_in_a_loop(struct kunit *test)
 {
-	struct cluster *c = pull_group(test, 0);
+	struct cluster *c = pull_group(test);
 	struct paxos_value *value[4];
 
 	c->node[2]->down = true;
@@ -175,7 +157,7 @@ static void streamed_vote_is_not_chosen(struct kunit *test)
 
 static void source_that_repeats_known_values_is_not_late(struct kunit *test)
 {
-	struct cluster *c = pull_group(test, 0);
+	struct cluster *c = pull_group(test);
 	struct cluster_node *node = c->node[2];
 	const struct paxos_catchup *catchup = &node->core.catchup;
 	struct paxos_entry entry;
@@ -303,7 +285,7 @@ static void stream_is_bounded_and_can_be_stopped(struct kunit *test)
 
 static void timeout_shrinks_the_window_unless_it_is_the_first(struct kunit *test)
 {
-	struct cluster *c = pull_group(test, 0);
+	struct cluster *c = pull_group(test);
 	struct paxos_flow *f = &paxos_core_peer(cluster_core(c, 2), 3)->flow;
 	struct paxos_msg msg = { .type = PAXOS_WIRE_LEARN };
 
@@ -335,7 +317,7 @@ static void resign_node_1(struct cluster *c)
 
 static void successor_has_the_longest_log(struct kunit *test)
 {
-	struct cluster *c = pull_group(test, 0);
+	struct cluster *c = pull_group(test);
 	struct paxos_value *value;
 
 	c->node[1]->down = true;
@@ -348,16 +330,8 @@ static void successor_has_the_longest_log(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, pulled.successor[2], 3);
 }
 
-static void earlier_release_is_neither_named_nor_told(struct kunit *test)
-{
-	resign_node_1(pull_group(test, paxos_node_bit(2)));
-	KUNIT_EXPECT_EQ(test, pulled.successor[1], 0);
-	KUNIT_EXPECT_EQ(test, pulled.successor[2], 3);
-}
-
 static struct kunit_case pull_cases[] = {
 	KUNIT_CASE(values_of_any_length_come_unfetched),
-	KUNIT_CASE(release_without_streams_catches_up_and_serves),
 	KUNIT_CASE(gap_is_repaired_before_the_timeout),
 	KUNIT_CASE(lost_end_is_repaired_after_the_timeout),
 	KUNIT_CASE(trimmed_sources_are_not_asked_in_a_loop),
@@ -369,7 +343,6 @@ static struct kunit_case pull_cases[] = {
 	KUNIT_CASE(stream_is_bounded_and_can_be_stopped),
 	KUNIT_CASE(timeout_shrinks_the_window_unless_it_is_the_first),
 	KUNIT_CASE(successor_has_the_longest_log),
-	KUNIT_CASE(earlier_release_is_neither_named_nor_told),
 	{}
 };
 

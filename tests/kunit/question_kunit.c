@@ -12,26 +12,21 @@
 /* The ms in which a loss is repaired. No heartbeat is due so soon after the start of a test. */
 #define SOON		3
 
-static struct cluster *new_nodes(struct kunit *test, u8 n)
-{
-	struct cluster *c = cluster_new(test, n);
-
-	for (; n; n--)
-		cluster_core(c, n)->config.release.features = FEATURES | PAXOS_FEATURE_POLL;
-	return c;
-}
-
 static struct cluster *new_group(struct kunit *test, u8 n)
 {
-	return start(new_nodes(test, n), 0);
+	return start(cluster_new(test, n), 0);
 }
 
-static struct cluster *new_five_with_old_node(struct kunit *test, u8 id)
+/* Node 2 has found that it reaches only the leader, so it lets the leader count the voters. */
+static struct cluster *new_five_with_failed_polls(struct kunit *test)
 {
-	struct cluster *c = new_nodes(test, 5);
+	struct cluster *c = new_group(test, 5);
 
-	cluster_core(c, id)->config.release.features = FEATURES;
-	return start(c, 0);
+	c->cut[1] = ~paxos_node_bit(1);
+	begin_read(c, 2);
+	pass(c, SOON);
+	KUNIT_ASSERT_TRUE(test, cluster_core(c, 2)->questions.polls_fail);
+	return c;
 }
 
 static u64 number_of(struct cluster *c, u8 id)
@@ -96,7 +91,7 @@ static void overlapping_reads_take_one_round_trip_at_each_node(struct kunit *tes
 	u8 n, id;
 
 	for (n = 3; n <= 5; n++) {
-		struct cluster *c = start(new_nodes(test, n), n == 4);
+		struct cluster *c = start(cluster_new(test, n), n == 4);
 
 		c->losing = HEARTBEATS;
 		for (id = 1; id <= n; id++) {
@@ -242,9 +237,9 @@ static void read_at_node_2(struct cluster *c)
 	begin_read(c, 2);
 }
 
-static void stream_of_reads_starves_none_at_an_old_leader(struct kunit *test)
+static void stream_of_reads_starves_none_while_the_leader_counts(struct kunit *test)
 {
-	struct cluster *c = new_five_with_old_node(test, 1);
+	struct cluster *c = new_five_with_failed_polls(test);
 	const struct paxos_barrier *b = begin_read(c, 2);
 
 	cluster_run(c, 4, read_at_node_2);
@@ -343,7 +338,7 @@ static void later_read_covers_the_pair_that_an_earlier_one_saw(struct kunit *tes
 
 static void point_covers_a_value_whose_fast_votes_a_member_has_counted(struct kunit *test)
 {
-	struct cluster *c = new_nodes(test, 5);
+	struct cluster *c = cluster_new(test, 5);
 	u64 prefix;
 	u8 id;
 
@@ -399,7 +394,7 @@ static void leader_that_has_resigned_answers_no_poll(struct kunit *test)
 
 static void answer_of_an_unknown_voter_is_dropped(struct kunit *test)
 {
-	struct cluster *c = start(new_nodes(test, 4), 1);
+	struct cluster *c = start(cluster_new(test, 4), 1);
 
 	begin_read(c, 1);
 	make_message(c, number_of(c, 1), true, true);
@@ -454,21 +449,18 @@ static void unconfirmed_point_ends_no_read_and_is_not_relayed(struct kunit *test
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->questions.relayed, paxos_node_bit(3));
 }
 
-static bool expect_no_poll_at_node_2(struct cluster *c, u8 to, struct paxos_out *out)
+/* The sender of such a question counts no voters, and takes any answer for a confirmed point. */
+static void question_without_a_poll_gets_only_a_confirmed_point(struct kunit *test)
 {
-	if (to == 2 && out->msg.type == PAXOS_WIRE_BARRIER)
-		KUNIT_EXPECT_FALSE(c->test, out->msg.barrier.poll);
-	return false;
-}
+	struct cluster *c = new_group(test, 5);
 
-static void old_node_gets_no_poll_and_only_confirmed_points(struct kunit *test)
-{
-	struct cluster *c = new_five_with_old_node(test, 2);
-
-	c->loses = expect_no_poll_at_node_2;
-	KUNIT_EXPECT_TRUE(test, reads_without_heartbeat(c, 3));
-	KUNIT_EXPECT_EQ(test, point_at(c, 2), 1);
-	KUNIT_EXPECT_FALSE(test, reads_without_heartbeat(c, 2));
+	make_message(c, 7, false, false);
+	cluster_header(c->node[0], 2, &c->header);
+	KUNIT_EXPECT_EQ(test, give_message(c, 1), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[0], PAXOS_WIRE_BARRIER), 0);
+	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[0], PAXOS_WIRE_HEARTBEAT), 1);
+	settle(c);
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_BARRIER], 1);
 }
 
 static void reader_that_reaches_only_the_leader_lets_it_count(struct kunit *test)
@@ -488,6 +480,7 @@ static void reader_that_reaches_only_the_leader_lets_it_count(struct kunit *test
 
 static void expect_repair(struct cluster *c, u8 id, u64 lost)
 {
+	const u64 repairs = cluster_core(c, id)->repairs;
 	const struct paxos_barrier *b;
 
 	c->losing = lost;
@@ -497,7 +490,7 @@ static void expect_repair(struct cluster *c, u8 id, u64 lost)
 	c->losing = 0;
 	pass(c, SOON);
 	KUNIT_EXPECT_TRUE(c->test, b->done);
-	KUNIT_EXPECT_GT(c->test, cluster_core(c, id)->repairs, 0);
+	KUNIT_EXPECT_GT(c->test, cluster_core(c, id)->repairs, repairs);
 }
 
 static void lost_question_is_repeated_early(struct kunit *test)
@@ -508,7 +501,7 @@ static void lost_question_is_repeated_early(struct kunit *test)
 
 static void lost_heartbeat_is_repeated_early(struct kunit *test)
 {
-	expect_repair(new_five_with_old_node(test, 2), 2, HEARTBEATS);
+	expect_repair(new_five_with_failed_polls(test), 2, HEARTBEATS);
 }
 
 static void lost_announcement_is_repeated_early(struct kunit *test)
@@ -556,7 +549,7 @@ static struct kunit_case question_cases[] = {
 	KUNIT_CASE(lost_question_is_one_repair),
 	KUNIT_CASE(relay_forwards_no_answer_to_an_earlier_question),
 	KUNIT_CASE(answer_from_before_a_restart_is_dropped),
-	KUNIT_CASE(stream_of_reads_starves_none_at_an_old_leader),
+	KUNIT_CASE(stream_of_reads_starves_none_while_the_leader_counts),
 	KUNIT_CASE(point_leaves_out_a_value_on_its_way_to_the_disks),
 	KUNIT_CASE(point_without_pairs_leaves_out_each_uncounted_value),
 	KUNIT_CASE(point_covers_the_instances_below_the_grant),
@@ -570,7 +563,7 @@ static struct kunit_case question_cases[] = {
 	KUNIT_CASE(voter_counts_only_for_reads_before_its_poll),
 	KUNIT_CASE(reader_with_a_higher_promise_does_not_count_itself),
 	KUNIT_CASE(unconfirmed_point_ends_no_read_and_is_not_relayed),
-	KUNIT_CASE(old_node_gets_no_poll_and_only_confirmed_points),
+	KUNIT_CASE(question_without_a_poll_gets_only_a_confirmed_point),
 	KUNIT_CASE(reader_that_reaches_only_the_leader_lets_it_count),
 	KUNIT_CASE(lost_question_is_repeated_early),
 	KUNIT_CASE(lost_heartbeat_is_repeated_early),

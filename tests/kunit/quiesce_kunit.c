@@ -355,7 +355,7 @@ static void liveness_messages_without_a_heartbeat_do_not_count(struct kunit *tes
 }
 
 /* A LIVENESS message does not confirm a barrier. P26 */
-static void barrier_ends_quiescence(struct kunit *test)
+static void barrier_whose_polls_fail_ends_quiescence(struct kunit *test)
 {
 	struct paxos_barrier *b = kunit_kzalloc(test, sizeof(*b), GFP_KERNEL);
 	struct paxos_event ev = { .type = PAXOS_EVENT_BARRIER, .barrier = b };
@@ -364,7 +364,7 @@ static void barrier_ends_quiescence(struct kunit *test)
 	u64 number = cluster_core(c, 1)->grant.heartbeat.number;
 
 	b->owner = OWNER;
-	c->losing = LOSES(HEARTBEAT);
+	c->losing = LOSES(HEARTBEAT) | LOSES(BARRIER);
 	cluster_do(c, 1, &ev);
 	cluster_pass(c, 80);
 	KUNIT_EXPECT_GT(test, cluster_core(c, 1)->grant.heartbeat.number, number);
@@ -428,7 +428,7 @@ static struct kunit_case quiesce_cases[] = {
 	KUNIT_CASE(higher_promise_ends_the_liveness_epoch),
 	KUNIT_CASE(quiescent_leader_with_a_one_way_link_ends),
 	KUNIT_CASE(liveness_messages_without_a_heartbeat_do_not_count),
-	KUNIT_CASE(barrier_ends_quiescence),
+	KUNIT_CASE(barrier_whose_polls_fail_ends_quiescence),
 	KUNIT_CASE(change_of_a_member_ends_quiescence),
 	KUNIT_CASE(quiescent_leader_stays_despite_losses),
 	{}

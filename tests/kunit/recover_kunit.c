@@ -59,7 +59,8 @@ static struct cluster *new_ruin(struct kunit *test)
 	/* All ACCEPTEDs are lost, so node 3 votes, but no node learns of a decision. */
 	c->losing = 1ULL << PAXOS_WIRE_ACCEPTED;
 	cluster_values(c, 1, &value, 1, 10);
-	KUNIT_EXPECT_EQ(test, cluster_submit(c, 1, OWNER, &value, 1), 0);
+	/* The ACCEPT of a leader would let node 3 count a pair. */
+	cluster_propose(c, 1, 4, value);
 	cluster_pass(c, 10);
 	c->losing = 0;
 	c->node[0]->down = true;

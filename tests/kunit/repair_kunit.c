@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Tests of the repair of losses on a short path. Node 1 leads, and has decided instance 1 when a
- * test begins. P18a, P36, P38, P41
+ * test begins. P18a, P36, P38
  */
 
 #include "cluster.h"
 
-#define OLD_FEATURES	(PAXOS_FEATURE_LONG | PAXOS_FEATURE_BATCH | PAXOS_FEATURE_PAIR | \
-			 PAXOS_FEATURE_STREAM)
-#define FEATURES	(OLD_FEATURES | PAXOS_FEATURE_REPAIR)
 #define SHORT		10
 #define LONG		5000
 
@@ -63,13 +60,11 @@ static struct paxos_value *submit(struct cluster *c, u8 id, u32 length)
 	return submit_as(c, id, CLUSTER_OWNER, length);
 }
 
-static struct cluster *new_group(struct kunit *test, u8 n, u64 leader_features)
+static struct cluster *new_group(struct kunit *test, u8 n)
 {
 	struct cluster *c = cluster_new(test, n);
 	u8 id;
 
-	for (id = 1; id <= n; id++)
-		cluster_core(c, id)->config.release.features = id == 1 ? leader_features : FEATURES;
 	for (id = 1; id <= n; id++)
 		cluster_add_members(c, id, 0);
 	cluster_pass(c, 10);
@@ -85,7 +80,7 @@ static struct cluster *new_group(struct kunit *test, u8 n, u64 leader_features)
 
 static struct cluster *new_trio(struct kunit *test)
 {
-	return new_group(test, 3, FEATURES);
+	return new_group(test, 3);
 }
 
 static void end_program(struct cluster *c, u8 id, u64 owner)
@@ -299,18 +294,6 @@ static void damaged_submission_does_not_block_its_datagram(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 2, 2, value[0]));
 	cluster_pass(c, 4 * PAXOS_RETRY_MS);
 	KUNIT_EXPECT_TRUE(test, cluster_has_chosen(c, 2, 3, value[2]));
-}
-
-static void older_leader_gets_fragments_and_no_flush(struct kunit *test)
-{
-	struct cluster *c = new_group(test, 3, OLD_FEATURES);
-
-	submit(c, 2, LONG);
-	cluster_pass(c, 50);
-	KUNIT_EXPECT_EQ(test, prefix_of(c, 2), 2);
-	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_FRAGMENT], 5);
-	KUNIT_EXPECT_FALSE(test, cluster_core(c, 1)->intake[1].keeps);
-	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->peer[1].flush_us, 0);
 }
 
 static void long_value_does_not_travel_back(struct kunit *test)
@@ -548,7 +531,7 @@ static void decision_at_another_ballot_chooses_no_incomplete_value(struct kunit 
 
 static void calm_leader_tells_all_voters_at_once(struct kunit *test)
 {
-	struct cluster *c = new_group(test, 5, FEATURES);
+	struct cluster *c = new_group(test, 5);
 	int i;
 
 	for (i = 0; i < 3; i++) {
@@ -577,7 +560,6 @@ static struct kunit_case repair_cases[] = {
 	KUNIT_CASE(values_of_a_failed_member_are_freed),
 	KUNIT_CASE(value_that_is_damaged_behind_a_gap_is_sent_again),
 	KUNIT_CASE(damaged_submission_does_not_block_its_datagram),
-	KUNIT_CASE(older_leader_gets_fragments_and_no_flush),
 	KUNIT_CASE(long_value_does_not_travel_back),
 	KUNIT_CASE(submitter_fetches_what_it_has_dropped_or_damaged),
 	KUNIT_CASE(lone_datagram_is_repeated_at_the_next_tick),

@@ -55,9 +55,10 @@ static void follower_sends_its_values_in_one_datagram(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_SUBMIT], 1);
 }
 
+/* Of five voters, none can count a pair, so each needs the leader's word. */
 static void only_the_submitter_is_told_at_once(struct kunit *test)
 {
-	struct cluster *c = cluster_new_group(test, 3);
+	struct cluster *c = cluster_new_group(test, 5);
 	struct paxos_value *value[2], *own;
 
 	cluster_lead(c, 1);
@@ -78,7 +79,7 @@ static void only_the_submitter_is_told_at_once(struct kunit *test)
 
 static void lost_decided_for_the_submitter_needs_no_catch_up(struct kunit *test)
 {
-	struct cluster *c = cluster_new_group(test, 3);
+	struct cluster *c = cluster_new_group(test, 5);
 	struct paxos_value *value;
 
 	cluster_lead(c, 1);

@@ -15,18 +15,13 @@ static void offer(struct cluster *c, u8 node)
 /* Node 1 leads a group that is in use, and each node has a candidate. */
 static struct cluster *new_group(struct kunit *test)
 {
-	const u64 features = PAXOS_FEATURE_PING | PAXOS_FEATURE_SUCCESSOR | PAXOS_FEATURE_PATH_COST;
 	struct cluster *c = cluster_new_group(test, 3);
 	struct paxos_value *value;
-	u8 id, k;
+	u8 id;
 
 	cluster_lead(c, 1);
-	for (id = 1; id <= 3; id++) {
-		cluster_core(c, id)->config.release.features = features;
-		for (k = 0; k < 3; k++)
-			cluster_core(c, id)->peer[k].features.release.features = features;
+	for (id = 1; id <= 3; id++)
 		offer(c, id);
-	}
 	cluster_values(c, 1, &value, 1, 50);
 	KUNIT_ASSERT_EQ(test, cluster_submit(c, 1, CLUSTER_OWNER, &value, 1), 0);
 	cluster_pass(c, 100);
@@ -78,15 +73,6 @@ static void full_voter_is_not_offered(struct kunit *test)
 	fill_log(c, 2);
 	KUNIT_EXPECT_EQ(test, priority_of(test, c, 2), 0);
 	KUNIT_EXPECT_EQ(test, priority_of(test, c, 3), 7);
-}
-
-static void voter_of_an_earlier_release_is_not_asked(struct kunit *test)
-{
-	struct cluster *c = new_group(test);
-
-	cluster_core(c, 1)->peer[1].features.release.features = PAXOS_FEATURE_SUCCESSOR;
-	KUNIT_EXPECT_EQ(test, priority_of(test, c, 2), 0);
-	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->peer[0].pings.reported_at, 0);
 }
 
 static void round_trip_delays_a_failover_by_at_most_500_ms(struct kunit *test)
@@ -267,15 +253,14 @@ static void successor_that_declines_comes_after_its_equals(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_survey_best_placed(core, both), paxos_node_bit(2));
 }
 
-static void paths_are_reported_only_to_a_leader_with_the_feature(struct kunit *test)
+static void voters_report_their_paths_to_the_leader(struct kunit *test)
 {
 	struct cluster *c = new_group(test);
 
-	cluster_core(c, 3)->peer[0].features.release.features = PAXOS_FEATURE_PING;
 	priority_of(test, c, 2);
 	priority_of(test, c, 2);
 	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->survey.path[1][2], 0);
-	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->survey.path[2][1], 0);
+	KUNIT_EXPECT_NE(test, cluster_core(c, 1)->survey.path[2][1], 0);
 }
 
 static void latency_is_the_mean_of_the_recent_requests(struct kunit *test)
@@ -316,7 +301,6 @@ static struct kunit_case survey_cases[] = {
 	KUNIT_CASE(quick_quorum_needs_no_pings),
 	KUNIT_CASE(voter_that_abstains_is_not_offered),
 	KUNIT_CASE(full_voter_is_not_offered),
-	KUNIT_CASE(voter_of_an_earlier_release_is_not_asked),
 	KUNIT_CASE(round_trip_delays_a_failover_by_at_most_500_ms),
 	KUNIT_CASE(all_candidates_get_the_spacing_of_the_leader),
 	KUNIT_CASE(follower_renews_the_answer_of_a_far_voter),
@@ -328,7 +312,7 @@ static struct kunit_case survey_cases[] = {
 	KUNIT_CASE(node_that_cannot_lead_expects_nothing),
 	KUNIT_CASE(successor_is_chosen_by_its_cost_or_else_by_its_distance),
 	KUNIT_CASE(successor_that_declines_comes_after_its_equals),
-	KUNIT_CASE(paths_are_reported_only_to_a_leader_with_the_feature),
+	KUNIT_CASE(voters_report_their_paths_to_the_leader),
 	KUNIT_CASE(latency_is_the_mean_of_the_recent_requests),
 	KUNIT_CASE(full_leader_with_a_hung_disk_gives_up_if_others_have_room),
 	{}
