@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The limit for connections. One within it has a seat. If all are taken, a new connection gets that
- * of a client which has leaked its own. Otherwise it stands for a short time, and gets only pages.
+ * Enforces --max-connections. Each connection within that limit holds a slot, called a seat.
+ *
+ * If all seats are taken, a new connection evicts one that has long been idle, or one of a host
+ * that has more than half of the seats, as after a leak of connections. If there is none, the new
+ * connection is "standing": it may only ask for probes and metrics, and is closed soon unless it
+ * gets a seat. So monitoring works even while the server is at its limit.
  */
 #include <stdlib.h>
 
 #include "refusal.h"
 #include "util/tree.h"
 
-#define IDLE_TIME	(10 * SECOND)	/* without a call, a connection may lose its seat */
+#define IDLE_TIME	(10 * SECOND)	/* a connection with no call for so long may be evicted */
 #define STANDING_TIME	(10 * SECOND)	/* a probe may wait seven seconds for the group */
-#define SHORTAGE_TIME	(20 * SECOND)	/* after a refusal, and then until a seat is free */
+#define SHORTAGE_TIME	(20 * SECOND)	/* health warns at least so long after a refusal */
 
+/* A client host, with the number of seats that its connections hold. */
 struct address {
 	struct node node;
 	unsigned int seats;
@@ -76,7 +81,7 @@ static uint64_t idle_time(const struct conn *c, uint64_t now)
 	return c->idle_since ? now - c->idle_since : 0;
 }
 
-/* @own is the number of seats that the address of the new connection has. */
+/* May @c be evicted for a new connection, whose host already has @own seats? */
 static bool must_yield(const struct conn *c, unsigned int own, uint64_t now)
 {
 	const unsigned int count = c->seat.address->seats;
@@ -85,6 +90,7 @@ static bool must_yield(const struct conn *c, unsigned int own, uint64_t now)
 	       (count > own + 1 && count > seats.limit / 2);
 }
 
+/* The order of eviction: without calls first, then by the seats of the host, then by idle time. */
 static bool yields_before(const struct conn *a, const struct conn *b, uint64_t now)
 {
 	if (!a->calls != !b->calls)
@@ -94,6 +100,7 @@ static bool yields_before(const struct conn *a, const struct conn *b, uint64_t n
 	return idle_time(a, now) > idle_time(b, now);
 }
 
+/* Evicts a connection to make room for @new. One with calls under way goes only with @insist. */
 static bool clear_seat(const struct conn *new, bool insist)
 {
 	const struct address *own = address_of(new);

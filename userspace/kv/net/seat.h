@@ -13,8 +13,8 @@ struct conn;
 struct seat {
 	TAILQ_ENTRY(conn) link;
 	struct address *address;	/* NULL = the connection has no seat */
-	uint64_t stands_until;		/* 0 = it does not wait for one */
-	bool insists;			/* it sends no request before it has one */
+	uint64_t stands_until;		/* it waits for a seat until then, 0 = it does not */
+	bool insists;			/* its client waits for the greeting of HTTP/2 */
 };
 
 struct seats {
@@ -25,8 +25,9 @@ struct seats {
 
 extern struct seats seats;
 
+/* Gives a new connection a seat, or lets it wait for one. */
 void seat_arrive(struct conn *c);
-/* Returns true if the connection has a seat. With @insist, it may end the calls of another. */
+/* Returns true if the connection has a seat. With @insist, it may evict one that has calls. */
 bool seat_take(struct conn *c, bool insist);
 void seat_leave(struct conn *c);
 void seats_tick(uint64_t now);

@@ -55,7 +55,10 @@ static void want(struct audit *a, uint64_t time)
 	a->wanted_at = MIN(a->wanted_at ? : time, time);
 }
 
-/* A request and the claims of others outlast the store. */
+/*
+ * The results so far concern the previous store, so they are dropped. An operator's request for a
+ * scrub stays pending, and other servers that have claimed a rebuild are still at it.
+ */
 void audit_begin(struct audit *a, const struct audit_view *v, bool is_outvoted)
 {
 	struct audit next = {
@@ -87,7 +90,7 @@ void audit_note_rebuild(struct audit *a)
 	a->owes_notice = true;
 }
 
-/* A fault that stays must not keep all disks busy. */
+/* Each round makes all servers read their stores, so back off while a fault persists. */
 static void want_again(struct audit *a, const struct audit_view *v)
 {
 	a->pause = MIN(MAX(2 * a->pause, MAX(PAUSE_MIN, SLOWER * a->scrub_time)), PAUSE_MAX);
@@ -123,8 +126,9 @@ static bool has_majority(const struct round *r, const struct audit_view *v, uint
 }
 
 /*
- * E21. The own digest comes from memory, because a TELL in this node's name may be that of an
- * earlier store. Only @news are compared anew, so an old round does not undo a later one.
+ * E21: compares this store's digest with those of a round, and decides whether it is outvoted. The
+ * own digest comes from memory, because a TELL in this node's name may be that of an earlier store.
+ * Only the nodes in @news are compared anew, so that a late result does not undo a later round.
  */
 static void judge(struct audit *a, const struct audit_view *v, const struct round *r, uint64_t news)
 {
@@ -162,7 +166,7 @@ static struct round *find_round(struct audit *a, uint64_t instance)
 	return NULL;
 }
 
-/* A slow server keeps its own round, however many others pass meanwhile. */
+/* Reuses the oldest round, except the one for which this server may still be scrubbing. */
 static struct round *add_round(struct audit *a, const struct audit_view *v, uint64_t instance)
 {
 	struct round *r, *oldest = NULL;
@@ -259,7 +263,10 @@ static bool other_rebuilds(const struct audit *a, const struct audit_view *v, un
 	return false;
 }
 
-/* E20: the log orders the claims. One ends with the next value of its server, or after a time. */
+/*
+ * E20: only one server rebuilds at a time, and the first claim in the log wins. A claim ends with
+ * its server's next ASK or TELL, or after the time that a rebuild may take.
+ */
 static enum audit_action take_claim(struct audit *a, const struct audit_view *v,
 				    const struct message *m)
 {
@@ -331,8 +338,9 @@ static bool is_complete(const struct audit *a, const struct audit_view *v, const
 }
 
 /*
- * The helper may take any source. So without a majority, all sources must agree, also with this
- * store as it last was. Otherwise the rebuild would decide a disagreement.
+ * May this server rebuild from the intact stores of round @r? The snapshot process fetches from any
+ * of them. So unless a majority agrees, all must have one digest, and none may be known to differ
+ * from this store. Otherwise the rebuild would pick one side of a disagreement by chance.
  */
 static bool has_source(const struct audit *a, const struct audit_view *v, const struct round *r)
 {
@@ -348,7 +356,7 @@ static bool has_source(const struct audit *a, const struct audit_view *v, const 
 	       nodes_with(r, compared, r->digests[__builtin_ctzll(compared)]) == compared;
 }
 
-/* E20: returns a round that this server has failed, and in which another copy has just passed. */
+/* E20: returns a recent round that found this store damaged and another intact, or NULL. */
 static struct round *find_claim(struct audit *a, const struct audit_view *v)
 {
 	struct round *r;
