@@ -113,6 +113,8 @@ def u10_stranger_gets_only_probes_and_metrics():
             for page in ("/metrics", "/version", "/health", "/livez", "/readyz"):
                 assert stranger.request(page)[0] == 200, page
         assert not has_key(server, b"planted") and server.refusals()["right"]
+        logged = server.said().count(f", uid {STRANGER}: it lacks a login")
+        assert 0 < logged < server.refusals()["right"], server.said()
         etcdctl, *words = etcdctl_line(server.url, "get", "secret")
         assert "paxos-kv-clients" in output(
             ["setpriv", f"--reuid={STRANGER}", shutil.copy(etcdctl, "/run"), *words], 1)

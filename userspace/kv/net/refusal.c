@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A counter and a line in the log for each way in which the server turns a client away. */
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "refusal.h"
 
@@ -39,12 +40,16 @@ void refusal_note(enum refusal kind, const struct conn *c, const char *detail)
 {
 	const uint64_t now = clock_now();
 	const uint64_t rested_at = MAX(kinds[kind].rested_at, now) + LINE_INTERVAL;
+	char user[32] = "";
 
 	kinds[kind].count++;
 	if (rested_at > now + LINE_BURST * LINE_INTERVAL)
 		return;
 	kinds[kind].rested_at = rested_at;
-	say("client %s port %s: %s%s%s (%s, %" PRIu64 " so far)", c->host, c->port,
+	/* U10: the operator must know which user to add to the group. */
+	if (c->admission == ADMIT_ALLOWED_USERS && c->guarded && c->owner != NO_OWNER)
+		snprintf(user, sizeof(user), ", uid %u", c->owner);
+	say("client %s port %s%s: %s%s%s (%s, %" PRIu64 " so far)", c->host, c->port, user,
 	    kinds[kind].text, detail ? ": " : "", detail ? : "", kinds[kind].name,
 	    kinds[kind].count);
 }
