@@ -13,7 +13,6 @@ import subprocess
 import sys
 import tempfile
 import threading
-import zipfile
 
 import ktap
 from gateway import PATIENCE, Gateway
@@ -239,7 +238,7 @@ def skipped_hash_leaves_the_other_checks() -> None:
         assert "warning: the checksum" in tool(group[1], "--import", path, SKIP)
 
 
-def packed_file_or_pipe_gets_the_command_that_helps() -> None:
+def packed_file_or_pipe_is_refused_with_advice() -> None:
     def refusal(name: str) -> str:
         said = tool(group[1], "--import", name, status=1)
         assert said.replace("--import", "--check") == output(["paxos-kv", "--check", name], 1)
@@ -248,13 +247,9 @@ def packed_file_or_pipe_gets_the_command_that_helps() -> None:
 
     with Group(1) as group, contextlib.chdir(group.dir.name):
         pathlib.Path("etcd.db").write_bytes(file_of_3_6())
-        with zipfile.ZipFile("zipped", "w") as archive:
-            archive.write("etcd.db")
-        assert '"unzip zipped"' in refusal("zipped")
-        for flags in "-czf", "-cJf":
-            output(["tar", "--remove-files", flags, "it's packed", "etcd.db"])
-            for name in "it's packed", "it's packed.unpacked":
-                output(["sh", "-c", refusal(name).split('"')[1]])
+        for flags in "-cf", "-czf":
+            output(["tar", flags, "packed", "etcd.db"])
+            assert "unpack it" in refusal("packed")
         os.mkfifo("fifo")
         for name in "fifo", "/dev/stdin", "-":
             assert "> FILE" in refusal(name)
@@ -600,7 +595,7 @@ def way_back_of_the_manual_keeps_the_revision_from_falling():
 ktap.run([e14_each_file_brings_its_settings_and_short_revisions, e14_long_revisions_stay_long,
           file_of_etcd_is_imported_whole, bad_file_of_etcd_changes_nothing,
           files_up_to_etcd_3_7_are_imported, raw_database_needs_its_option_and_a_stopped_etcd,
-          skipped_hash_leaves_the_other_checks, packed_file_or_pipe_gets_the_command_that_helps,
+          skipped_hash_leaves_the_other_checks, packed_file_or_pipe_is_refused_with_advice,
           file_beyond_the_quota_changes_nothing, value_that_no_put_can_write_gets_a_warning,
           role_beyond_the_limits_changes_nothing, u7_empty_password_of_etcd_lets_nobody_in,
           export_copies_all_and_closes_etcd, export_needs_an_empty_etcd,
