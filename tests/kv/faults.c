@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Makes one call fail, by LD_PRELOAD. If $FAULTS/CALL is a link to the number of an error, the next
- * such call removes the link, and fails with that error. CALL is "memfd" for LMDB's lock file, or
- * "write", "flush" or "root" for the steps of a commit to store.mdb.
+ * such call removes the link, and fails with that error. CALL is "write", "flush" or "root", for
+ * the steps of a commit to store.mdb.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -36,13 +35,6 @@ static bool fails(int fd, const char *call)
 	if (readlink(link, file, sizeof(file) - 1) < 0 || strcmp(basename(file), "store.mdb"))
 		return false;
 	return take_fault(call);
-}
-
-int memfd_create(const char *name, unsigned int flags)
-{
-	if (!strcmp(name, "lmdb-lock") && take_fault("memfd"))
-		return -1;
-	return (int)syscall(SYS_memfd_create, name, flags);
 }
 
 ssize_t pwrite(int fd, const void *bytes, size_t length, off_t at)

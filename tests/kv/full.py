@@ -2,6 +2,7 @@
 """A full disk ends no server. E17"""
 
 import concurrent.futures
+import contextlib
 import errno
 import json
 import os
@@ -191,21 +192,31 @@ def shared_mappings(server: Server) -> str:
     return "\n".join(line for line in lines if " rw-s " in line)
 
 
+def start_with_shm(server: Server, options: str) -> None:
+    server.launch(prefix=["unshare", "--mount", "sh", "-c",
+                          f'mount -t tmpfs -o {options} shm /dev/shm && exec "$@"', "-"])
+    wait_for(server.is_ready)
+
+
 def lock_file_is_in_memory_and_a_crash_leaves_only_the_store() -> None:
     """A write to a mapping of a full btrfs raises SIGBUS."""
-    with Group(1) as group:
+    with Group(1, start=False) as group, contextlib.chdir(group.dir.name):
         server = group[1]
-        flush(server)
+        server.data = server.data.relative_to(group.dir.name)
+        server.start()
+        server.stop()
+        start_with_shm(server, "size=1M")
         for _ in range(2):
-            assert "memfd:lmdb-lock" in shared_mappings(server)
-            assert str(server.data) not in shared_mappings(server)
+            assert "/dev/shm/paxos-kv." in shared_mappings(server)
+            assert group.dir.name not in shared_mappings(server)
             server.call("Defragment")
+        assert not os.listdir(f"/proc/{server.process.pid}/root/dev/shm")
         second = Server(group, 1, 0)
         second.log = second.log.with_suffix(".second")
         second.launch()
         assert second.process.wait(PATIENCE) == 1 and "another paxos-kv uses it" in second.said()
         server.stop(signal.SIGKILL)
-        assert os.listdir(server.data) == ["store.mdb"] and "in memory" not in server.said()
+        assert os.listdir(server.data) == ["store.mdb"] and "cannot keep" not in server.said()
 
 
 def start_with_faults(server: Server) -> None:
@@ -218,13 +229,14 @@ def start_with_faults(server: Server) -> None:
 def lock_file_on_the_disk_is_reported() -> None:
     with Group(1, start=False) as group:
         server = group[1]
-        server.data.with_name("memfd").symlink_to(str(errno.EPERM))
-        start_with_faults(server)
-        assert "-lock in memory: Operation not permitted" in server.said()
-        assert str(server.data) in shared_mappings(server)
-        server.call("Put", key=b"a")
-        server.stop()
-        assert os.listdir(server.data) == ["store.mdb"]
+        for options, cause in ("ro", "Read-only file system"), ("size=4k", "No space left"):
+            start_with_shm(server, options)
+            assert f"-lock in /dev/shm: {cause}" in server.said()
+            assert str(server.data) in shared_mappings(server)
+            assert not os.listdir(f"/proc/{server.process.pid}/root/dev/shm")
+            server.call("Put", key=b"a")
+            server.stop()
+            assert os.listdir(server.data) == ["store.mdb"]
 
 
 def commit_without_room_for_its_root_is_tried_again() -> None:

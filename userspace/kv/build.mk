@@ -58,7 +58,7 @@ $(build)/kv_test: override LDFLAGS += -Wl,--wrap=account_find,--wrap=madvise
 $(build)/kv_test: $(filter-out %/audit.o %/damage.o,$(kv_tests)) $(kv_store)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
 
-$(build)/kv_damage_test: override LDFLAGS += -Wl,--wrap=openat64,--wrap=pread64
+$(build)/kv_damage_test: override LDFLAGS += -Wl,--wrap=open64,--wrap=pread64
 $(build)/kv_damage_test: $(filter %/damage.o %/replica.o,$(kv_tests)) $(kv_store)
 	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
 

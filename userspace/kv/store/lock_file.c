@@ -1,90 +1,73 @@
 // SPDX-License-Identifier: GPL-2.0
 /* See lock_file.h. */
-#undef _FORTIFY_SOURCE	/* its inline open() would hide the target of the alias below */
 #include <errno.h>
 #include <fcntl.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include "lock_file.h"
 #include "util/base.h"
 
+#define MEMORY		"/dev/shm"
 #define LOCK_SIZE	(16 * KIB)	/* more than LMDB needs, so it does not extend the file */
 
-static __thread struct {
-	char *path;	/* NULL = this thread opens no environment */
-	int fd;		/* -1 = there is none, or LMDB has taken it */
-} lock;
-
-/*
- * LMDB derives the name of the lock file from that of the store, and a link under that name would
- * mislead earlier releases after a crash. So this function stands between LMDB and the C library.
- * The labels keep both names independent of _FILE_OFFSET_BITS.
- */
-#pragma GCC visibility push(default)
-int open_or_take(const char *path, int flags, ...) __asm__("open");
-int open_or_take64(const char *path, int flags, ...) __asm__("open64")
-	__attribute__((alias("open")));
-#pragma GCC visibility pop
-
-int open_or_take(const char *path, int flags, ...)
+static int allocate_lock(const struct lock_file *l)
 {
-	mode_t mode = 0;
-	va_list rest;
+	char *path = text_of("%s-lock", l->name);
+	const int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	const int rc = fd < 0 ? errno : posix_fallocate(fd, 0, LOCK_SIZE);
 
-	if (lock.path && lock.fd >= 0 && !strcmp(path, lock.path)) {
-		const int fd = lock.fd;
-
-		lock.fd = -1;
-		return fd;
-	}
-	va_start(rest, flags);
-	if (flags & O_CREAT || (flags & O_TMPFILE) == O_TMPFILE)
-		mode = va_arg(rest, mode_t);
-	va_end(rest);
-	return openat64(AT_FDCWD, path, flags, mode);
-}
-
-static void report_fallback(const char *why)
-{
-	static bool reported;
-
-	if (!__atomic_exchange_n(&reported, true, __ATOMIC_RELAXED))
-		say("cannot keep %s in memory: %s; a full disk may crash the server", lock.path,
-		    why);
-}
-
-int lock_file_begin(const char *path)
-{
-	int rc;
-
-	lock.path = text_of("%s-lock", path);
-	lock.fd = memfd_create("lmdb-lock", MFD_CLOEXEC);
-	if (lock.fd < 0) {
-		report_fallback(strerror(errno));
-		lock.fd = openat64(AT_FDCWD, lock.path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-	}
-	if (lock.fd < 0)
-		return errno;
-	rc = posix_fallocate(lock.fd, 0, LOCK_SIZE);
-	if (rc) {
-		close(lock.fd);
-		lock.fd = -1;
-	}
+	if (fd >= 0)
+		close(fd);
+	free(path);
 	return rc;
 }
 
-void lock_file_end(void)
+/* LMDB opens the store through a link. The data directory may have no room even for that. */
+static int create_in_memory(struct lock_file *l, const char *path)
 {
-	/* A lock file on the disk must not pass to a renamed store. */
-	const bool was_on_disk = !unlink(lock.path);
+	char directory[] = MEMORY "/paxos-kv.XXXXXX", *target;
+	int rc;
 
-	if (lock.fd >= 0 && was_on_disk)
-		report_fallback("LMDB has opened it in an unknown way");
-	if (lock.fd >= 0)
-		close(lock.fd);
-	free(lock.path);
-	lock.path = NULL;
+	if (!mkdtemp(directory))
+		return errno;
+	l->directory = text_of("%s", directory);
+	l->name = text_of("%s/store", directory);
+	target = text_of("%s%s", *path == '/' ? "" : "/proc/self/cwd/", path);
+	rc = symlink(target, l->name) ? errno : allocate_lock(l);
+	free(target);
+	return rc;
+}
+
+int lock_file_create(struct lock_file *l, const char *path)
+{
+	const int rc = create_in_memory(l, path);
+	static bool reported;
+
+	if (!rc)
+		return 0;
+	if (!__atomic_exchange_n(&reported, true, __ATOMIC_RELAXED))
+		say("cannot keep %s-lock in " MEMORY ": %s; a full disk may crash the server", path,
+		    strerror(rc));
+	lock_file_remove(l);
+	l->name = text_of("%s", path);
+	return allocate_lock(l);
+}
+
+void lock_file_remove(struct lock_file *l)
+{
+	char *path;
+
+	if (!l->name)
+		return;
+	path = text_of("%s-lock", l->name);
+	unlink(path);
+	free(path);
+	if (l->directory) {
+		unlink(l->name);
+		rmdir(l->directory);
+	}
+	free(l->name);
+	free(l->directory);
+	*l = (struct lock_file){ .name = NULL };
 }

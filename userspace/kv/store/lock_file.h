@@ -7,8 +7,15 @@
 #ifndef KV_LOCK_FILE_H
 #define KV_LOCK_FILE_H
 
-/* These enclose mdb_env_open() of @path, in its thread. The first returns 0 or an errno. */
-int lock_file_begin(const char *path);
-void lock_file_end(void);
+/* The name under which LMDB opens a store. LMDB appends "-lock" to it for the lock file. */
+struct lock_file {
+	char *directory;	/* in memory, NULL = the lock file is beside the store */
+	char *name;
+};
+
+/* Creates the lock file for the store at @path. Returns 0 or an errno. */
+[[nodiscard]] int lock_file_create(struct lock_file *l, const char *path);
+/* Removes the names, which LMDB needs only in mdb_env_open(). @l may be all zero. */
+void lock_file_remove(struct lock_file *l);
 
 #endif /* KV_LOCK_FILE_H */

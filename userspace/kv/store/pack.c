@@ -42,6 +42,7 @@ static void take_assertion(MDB_env *env, const char *text)
 int env_open(MDB_env **env, const char *path, bool writes)
 {
 	const unsigned int flags = writes ? MDB_NOTLS | MDB_NORDAHEAD : MDB_RDONLY | MDB_NOLOCK;
+	struct lock_file lock __attribute__((cleanup(lock_file_remove))) = { .name = NULL };
 	int rc = mdb_env_create(env);
 
 	if (rc)
@@ -50,11 +51,9 @@ int env_open(MDB_env **env, const char *path, bool writes)
 	env_get(*env);
 	guard_install();
 	mdb_env_set_assert(*env, take_assertion);
-	rc = (writes ? lock_file_begin(path) : 0) ? : mdb_env_set_mapsize(*env, MAP_SIZE) ? :
-	     mdb_env_open(*env, path, MDB_NOSUBDIR | flags, 0600);
-	if (writes)
-		lock_file_end();
-	return rc;
+	return (writes ? lock_file_create(&lock, path) : 0) ? :
+	       mdb_env_set_mapsize(*env, MAP_SIZE) ? :
+	       mdb_env_open(*env, writes ? lock.name : path, MDB_NOSUBDIR | flags, 0600);
 }
 
 /* The file may have lost its name. Only mdb_dbi_open() gives an environment its order of keys. */

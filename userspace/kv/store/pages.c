@@ -165,7 +165,7 @@ const char *pages_compare(const struct pages *p, scrub_pace pace, void *data)
 	if (mdb_env_get_fd(mdb_txn_env(p->txn), &c.cached))
 		return NULL;
 	path = text_of("/proc/self/fd/%d", c.cached);
-	c.direct = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	c.direct = open64(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
 	free(path);
 	if (c.direct < 0)
 		return NULL;

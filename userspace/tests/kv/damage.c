@@ -24,12 +24,12 @@ static struct {
 } disk = { -1, -1 };
 
 /* The linker redirects these two. The files are on tmpfs, which may lack direct I/O. */
-__typeof__(openat64) __real_openat64, __wrap_openat64;
+__typeof__(open64) __real_open64, __wrap_open64;
 __typeof__(pread64) __wrap_pread64;
 
-int __wrap_openat64(int directory, const char *path, int flags, ...)
+int __wrap_open64(const char *path, int flags, ...)
 {
-	const int fd = __real_openat64(directory, path, flags & ~O_DIRECT, 0600);
+	const int fd = __real_open64(path, flags & ~O_DIRECT, 0600);
 
 	if (flags & O_DIRECT)
 		disk.fd = fd;
