@@ -73,7 +73,8 @@ $(O)/socket: LDLIBS += $(call wrap,module_is_loaded paxosnl_open paxosnl_group_g
 $(O)/kv $(O)/etcd $(O)/protobuf $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o $(llhttp_flags)
 $(O)/kv: LDLIBS += $(call wrap,clock_now random_id password_hash)
 $(O)/kv $(O)/etcd $(O)/protobuf: LDLIBS += \
-	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls libxcrypt zlib $(llhttp_package))
+	$(shell pkg-config --libs libnghttp2 libprotobuf-c lmdb gnutls nettle libtasn1 libxcrypt \
+		zlib $(llhttp_package))
 
 $(O)/kv.o/made: $(KV)/api.proto $(KV)/log.proto Makefile
 	@mkdir -p $(@D)

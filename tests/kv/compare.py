@@ -68,11 +68,14 @@ ALIASES = {"LeaseRevoke": "kv/lease/revoke", "LeaseTimeToLive": "kv/lease/timeto
 MALFORMED = [b"{", b"[1]", b'{"key": 1}', b'{"key": "*"}', b'{"key": "YQ==", "limit": "x"}',
              b'{"key": "YQ==", "limit": 1.5}',
              b'{"key": "YQ==", "limit": "9223372036854775808"}', b'{"key": "YQ==", "keys_only": 3}',
-             b'{"key": "YQ="}', b'{"key": "Y"}', b'{"key": "YQ==", "key": "Yg=="}']
+             b'{"key": "YQ="}', b'{"key": "Y"}', b'{"key": "YQ==", "key": "Yg=="}',
+             b'{"key": "Y Q=="}', b'{"key": "YQ==YWJj"}', b'{"key": "YQ\\u0000=="}',
+             b'{"key": "+_8="}', b'{"key": "YWJj="}', b'{"key": "YW\\u00e4"}']
 UNUSUAL = [b"", b"{}", b'{"key": "YQ==", "unknown": [1]}', b'{"key": "YQ==", "limit": null}',
            b' {\n"key" : "\\u0059Q=="}\n', b'{"key": "YQ"}', b'{"key": "__8"}',
            b'{"key": "AA", "range_end": "AA", "limit": 2.0}', b'{"key": "YQ==", "x": "\\u0000"}',
-           b'{"key": "YQ==", "limit": "1\\u0000"}']
+           b'{"key": "YQ==", "limit": "1\\u0000"}', b'{"key": "YW\\r\\nJj\\nYQ==\\n"}',
+           b'{"key": "-_8="}', b'{"key": "+/8"}']
 
 
 class Diverged(Exception):

@@ -6,8 +6,8 @@ PROTOC_C ?= protoc-c
 
 include $(here)kv/llhttp.mk
 
-kv_packages := libnghttp2 libprotobuf-c lmdb gnutls jansson libsodium libxcrypt zlib \
-	$(llhttp_package)
+kv_packages := libnghttp2 libprotobuf-c lmdb gnutls nettle libtasn1 jansson libsodium libxcrypt \
+	zlib $(llhttp_package)
 kv_possible := $(shell $(PKG_CONFIG) --exists $(kv_packages) && command -v $(PROTOC_C) || \
 	echo no) $(llhttp_missing)
 # The previews of LMDB 1.0 have the numbers from 0.9.90. See also scripts/needs.

@@ -4,12 +4,14 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
+#include <nettle/base64.h>
 #include <stdlib.h>
 
 #include "json.h"
 
 #define VALUES_MAX	131072	/* in a request; jansson takes up to 250 bytes for each */
 #define EXACT_MAX	0x1p53	/* a double has all integers up to this */
+#define BASE64_DIGITS	"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/-_"
 
 /* An inner message that began in one part, and ends in a later one. */
 struct json_inner {
@@ -17,8 +19,6 @@ struct json_inner {
 	const ProtobufCFieldDescriptor *field;
 	uint64_t left;	/* bytes, without those of a message that is open within it */
 };
-
-static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 size_t json_scan(struct json_scan *scan, struct bytes text)
 {
@@ -50,58 +50,32 @@ size_t json_scan(struct json_scan *scan, struct bytes text)
 	return 0;
 }
 
-static int base64_digit(char c)
+/* Like etcd, takes either alphabet, with or without padding, and skips line breaks. */
+static bool base64_read(const char *text, size_t length, struct buffer *out)
 {
-	if (c >= 'A' && c <= 'Z')
-		return c - 'A';
-	if (c >= 'a' && c <= 'z')
-		return c - 'a' + 26;
-	if (c >= '0' && c <= '9')
-		return c - '0' + 52;
-	return c == '+' || c == '-' ? 62 : c == '/' || c == '_' ? 63 : -1;
+	const char *padding = text + strspn(text, BASE64_DIGITS "\r\n");
+	struct base64_decode_ctx decoder;
+	size_t decoded = length;
+
+	/* Nettle would skip a space, which may have been a "+", and take digits after padding. */
+	if (padding + strspn(padding, "=\r\n") != text + length)
+		return false;
+	if (strpbrk(text, "-_"))
+		base64url_decode_init(&decoder);
+	else
+		base64_decode_init(&decoder);
+	if (!base64_decode_update(&decoder, &decoded, buffer_reserve(out, length), length, text))
+		return false;
+	out->length += decoded;
+	/* A last group of one digit has only six bits. */
+	return *padding ? base64_decode_final(&decoder) : decoder.bits != 6;
 }
 
-/* Takes both alphabets, with or without padding. Line breaks are skipped. */
-static bool base64_decode(const char *text, size_t length, struct buffer *out)
+static void base64_write(struct bytes b, struct buffer *out)
 {
-	uint8_t *to = buffer_reserve(out, length);
-	size_t i, digits = 0, padding = 0;
-	uint32_t bits = 0;
-
-	for (i = 0; i < length; i++) {
-		const int digit = base64_digit(text[i]);
-
-		if (digit >= 0 && !padding) {
-			bits = bits << 6 | (uint32_t)digit;
-			if (digits++ % 4)
-				*to++ = (uint8_t)(bits >> (8 - digits * 2 % 8) % 8);
-		} else if (text[i] == '=') {
-			padding++;
-		} else if (text[i] != '\n' && text[i] != '\r') {
-			return false;
-		}
-	}
-	out->length = (size_t)(to - out->data);
-	return digits % 4 != 1 && (!padding || padding == -digits % 4);
-}
-
-static void base64_encode(struct bytes b, struct buffer *out)
-{
-	char *to = buffer_extend(out, (b.length + 2) / 3 * 4 + 2);
-	size_t i;
-
-	*to++ = '"';
-	for (i = 0; i < b.length; i += 3) {
-		const size_t left = b.length - i;
-		const int bits = b.data[i] << 16 | (left > 1 ? b.data[i + 1] << 8 : 0) |
-				 (left > 2 ? b.data[i + 2] : 0);
-
-		*to++ = base64[bits >> 18];
-		*to++ = base64[bits >> 12 & 63];
-		*to++ = left > 1 ? base64[bits >> 6 & 63] : '=';
-		*to++ = left > 2 ? base64[bits & 63] : '=';
-	}
-	*to = '"';
+	buffer_add_text(out, "\"");
+	base64_encode_raw(buffer_extend(out, BASE64_ENCODE_RAW_LENGTH(b.length)), b.length, b.data);
+	buffer_add_text(out, "\"");
 }
 
 static bool integer_of(const json_t *value, bool is_signed, uint64_t *number)
@@ -153,7 +127,7 @@ static char *value_to_wire(const ProtobufCFieldDescriptor *f, const json_t *valu
 		if (f->type == PROTOBUF_C_TYPE_MESSAGE)
 			why = message_to_wire(f->descriptor, value, out);
 		else if (!json_is_string(value) ||
-			 !base64_decode(json_string_value(value), json_string_length(value), out))
+			 !base64_read(json_string_value(value), json_string_length(value), out))
 			expected = "a string in base64";
 		wire_close(out, opened);
 	} else if (f->type == PROTOBUF_C_TYPE_STRING) {
@@ -280,7 +254,7 @@ static void value_from_wire(const ProtobufCFieldDescriptor *type, const struct f
 	case PROTOBUF_C_TYPE_MESSAGE:
 		return json_from_wire(type->descriptor, f->bytes, out);
 	case PROTOBUF_C_TYPE_BYTES:
-		return base64_encode(f->bytes, out);
+		return base64_write(f->bytes, out);
 	case PROTOBUF_C_TYPE_STRING:
 		return json_add_string(out, f->bytes);
 	case PROTOBUF_C_TYPE_BOOL:
