@@ -25,8 +25,8 @@ from draw import QUICK
 from gateway import PATHS, PATIENCE, Gateway, Refused
 from ktap import wait_for
 from rpc import Rpc, methods, refusal
-from servers import (Background, Clock, Etcd, Group, ask, certify, etcdctl_line, events, output,
-                     ports, refuses)
+from servers import (Background, Clock, Etcd, Group, Server, ask, certify, etcdctl_line, events,
+                     output, ports, refuses)
 
 ALL = {"key": b"\0", "range_end": b"\0"}
 APP = {"key": b"app/", "range_end": b"app0"}
@@ -949,38 +949,34 @@ def issue(home, name, subject, authority=None, strings="utf8only", more=""):
     return ["--cert", home / f"{name}.pem", "--key", home / f"{name}.key"]
 
 
-def common_name_counts_as_it_is_written():
-    with Group(1, start=False) as group:
-        home, server = pathlib.Path(group.dir.name), group[1]
-        url, trust = f"https://127.0.0.1:{next(ports)}", ["--ca", home / "ca.pem"]
-        issue(home, "ca", "/CN=ca")
-        server.start("--listen", url, *trust, *issue(home, "server", "/CN=a", "ca", more=LOCAL))
-        root = enable(server)
-        for name, strings in (("Doe, Jo", "default"), ("Doe\\, Jo", "utf8only"),
-                              ("ops+db@shop.example", "default"), ('#1 <"a">; b=c ', "utf8only"),
-                              ("Zoë, 李", "MASK:0x800"), ("李," * 32, "utf8only")):
-            subject = "/CN=root/O=shop/CN=" + re.sub(r"[+\\]", r"\\\g<0>", name)
-            line = "--show", "--endpoint", url, *trust, *issue(home, "a", subject, "ca", strings)
-            assert "user name not found" in server.tool(*line, status=2)
-            root.call("UserAdd", name=name, options={"no_password": True})
-            root.call("UserGrantRole", user=name, role="root")
-            assert "quota" in server.tool(*line)
+def users_of_certificates(home: pathlib.Path, plain: Etcd | Server, url: str) -> None:
+    """Each name is refused until its own user exists, whichever similar users there are."""
+    root = enable(plain, password="secret")
+    for name, strings in (("Doe\\, Jo", "utf8only"), ("Doe, Jo", "default"),
+                          ("ops+db@shop.example", "default"), ('#1 <"a">; b=c ', "utf8only"),
+                          ("Zoë", "MASK:0x4"), ("ZoÃ«", "MASK:0x4"),  # T61String
+                          ("Zoë, 李", "MASK:0x800"), ("李," * 32, "utf8only")):
+        subject = "/CN=root/O=shop/CN=" + re.sub(r"[+\\]", r"\\\g<0>", name)
+        line = etcdctl_line(url, "--cacert", home / "ca.pem",
+                            *issue(home, "a", subject, "ca", strings), "user", "list")
+        assert "user name not found" in output(line, 1), name
+        root.call("UserAdd", name=name, options={"no_password": True})
+        root.call("UserGrantRole", user=name, role="root")
+        assert name in output(line)
 
 
-def escaped_name_counts_unless_the_written_one_has_a_user():
+def common_name_gives_the_same_user_as_in_etcd() -> None:
     with Group(1, start=False) as group:
-        home, server = pathlib.Path(group.dir.name), group[1]
-        url, trust = f"https://127.0.0.1:{next(ports)}", ["--ca", home / "ca.pem"]
+        home, server, port = pathlib.Path(group.dir.name), group[1], next(ports)
+        ours, theirs = (f"https://127.0.0.1:{next(ports)}" for _ in range(2))
         issue(home, "ca", "/CN=ca")
-        server.start("--listen", url, *trust, *issue(home, "server", "/CN=a", "ca", more=LOCAL))
-        root = enable(server)
-        root.call("UserAdd", name=r"Doe\, Jo", options={"no_password": True})
-        root.call("UserGrantRole", user=r"Doe\, Jo", role="root")
-        client = "--endpoint", url, *trust, *issue(home, "a", "/CN=Doe, Jo", "ca")
-        server.tool("--set", "history=77", *client)
-        assert "history 77" in server.tool("--show", *client)
-        root.call("UserAdd", name="Doe, Jo", options={"no_password": True})
-        assert DENIED[1] in server.tool("--show", *client, status=2)
+        files = issue(home, "server", "/CN=a", "ca", more=LOCAL)
+        server.start("--listen", ours, "--ca", home / "ca.pem", *files)
+        users_of_certificates(home, server, ours)
+        with Etcd(port, f"--listen-client-urls=http://127.0.0.1:{port},{theirs}",
+                  f"--cert-file={files[1]}", f"--key-file={files[3]}", "--client-cert-auth",
+                  f"--trusted-ca-file={home}/ca.pem", program=sys.argv[1]) as etcd:
+            users_of_certificates(home, etcd, theirs)
 
 
 def each_authority_of_one_name_is_tried():
@@ -1139,8 +1135,7 @@ def import_of_a_file_keeps_passwords_and_no_token():
 
 ktap.run([function for name, function in list(globals().items())
           if name[0] == "u" and name[1].isdigit()] +
-         [certificate_names_its_user, common_name_counts_as_it_is_written,
-          escaped_name_counts_unless_the_written_one_has_a_user,
+         [certificate_names_its_user, common_name_gives_the_same_user_as_in_etcd,
           each_authority_of_one_name_is_tried, password_file_may_have_a_bom_and_crlf,
           commands_take_a_login, commands_of_the_guide_work,
           import_copies_the_accounts_of_etcd, import_of_a_file_keeps_passwords_and_no_token])

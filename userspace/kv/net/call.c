@@ -160,7 +160,6 @@ static void call_free(struct call *c)
 {
 	free(c->identity.token);
 	free(c->identity.name);
-	free(c->identity.escaped);
 	pool_give(c);
 }
 

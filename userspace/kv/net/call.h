@@ -38,7 +38,6 @@ struct identity {
 	bool is_basic;		/* @token is "Basic", and NAME:PASSWORD in base64 */
 	uint64_t tried;		/* the user's stamp when that password was last hashed */
 	char *name;		/* from a valid token, or else from the certificate */
-	char *escaped;		/* the certificate's name in release 0.4, NULL = the same */
 	uint64_t stamp;		/* of the token, 0 = it has not been found valid */
 	uint64_t cluster;
 	struct token_life life;

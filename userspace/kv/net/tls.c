@@ -5,6 +5,7 @@
 #include <gnutls/x509.h>
 #include <arpa/inet.h>
 #include <iconv.h>
+#include <libtasn1.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -17,9 +18,7 @@
 #define PRIORITIES	"-VERS-TLS1.0:-VERS-TLS1.1:%DEBUG_ALLOW_KEY_USAGE_VIOLATIONS"
 
 #define ISSUERS_MAX	16	/* above a peer's certificate; a cycle of authorities ends there */
-
-/* The tags of DER for the strings that Go takes in a name. */
-enum { DER_UTF8 = 12, DER_NUMERIC = 18, DER_PRINTABLE, DER_T61, DER_IA5 = 22, DER_BMP = 30 };
+#define NAME_SIZE	1024	/* bytes of a common name; the name of a user is shorter */
 
 /* Sessions keep the credentials with which they began. */
 struct credentials {
@@ -38,7 +37,7 @@ struct tls {
 	gnutls_session_t session;
 	struct credentials *credentials;
 	struct buffer *out;
-	char *peer_name, *escaped_name;
+	char *peer_name;
 	gnutls_typed_vdata_st expected;	/* the purpose or the host of the peer's certificate */
 	unsigned int faults;		/* of that certificate */
 	struct buffer chain;		/* a certificate_id for it, and for each of its issuers */
@@ -563,7 +562,6 @@ void tls_close(struct tls *t)
 	credentials_put(t->credentials);
 	buffer_free(&t->chain);
 	free(t->peer_name);
-	free(t->escaped_name);
 	free(t);
 }
 
@@ -580,66 +578,70 @@ static int failed(struct tls *t, int error)
 	return -1;
 }
 
-/* A name with a zero byte is none. */
-static char *name_of(const char *text, size_t size)
+/* Returns NULL if the text is not valid in @charset, is empty, or has a zero. */
+static char *name_in_utf8(const char *charset, const unsigned char *text, size_t size)
 {
-	return size && !memchr(text, 0, size) ? text_of("%.*s", (int)size, text) : NULL;
-}
-
-static char *name_of_utf16(char *text, size_t size)
-{
-	iconv_t converter = iconv_open("UTF-8", "UTF-16BE");
-	char name[1024], *end = name;
-	size_t room = sizeof(name);
+	char name[NAME_SIZE] = "", *from = (char *)text, *end = name;
+	iconv_t converter = iconv_open("UTF-8", charset);
+	size_t room = sizeof(name) - 1;
+	bool is_valid;
 
 	if (converter == (iconv_t)-1)
 		return NULL;
-	/* Go allows a terminator in this type. */
-	if (size >= 2 && !text[size - 2] && !text[size - 1])
-		size -= 2;
-	if (iconv(converter, &text, &size, &end, &room))
-		end = name;
+	is_valid = !iconv(converter, &from, &size, &end, &room);
 	iconv_close(converter);
-	return name_of(name, (size_t)(end - name));
+	return is_valid && *name && name + strlen(name) == end ? text_of("%s", name) : NULL;
 }
 
-/* The text that GnuTLS makes of a name has escapes, as for a comma. */
-static char *name_of_der(char *der, size_t size)
+/* These are the types of strings that Go, and so etcd, takes in a name. */
+static char *name_of_der(const unsigned char *der, unsigned int size)
 {
-	const size_t head = size > 2 && der[1] & 0x80 ? 2 + (der[1] & 0x7f) : 2;
+	static const struct {
+		unsigned int type;
+		const char *charset;
+	} strings[] = {
+		{ ASN1_ETYPE_UTF8_STRING, "UTF-8" },
+		{ ASN1_ETYPE_PRINTABLE_STRING, "ASCII" },
+		{ ASN1_ETYPE_NUMERIC_STRING, "ASCII" },
+		{ ASN1_ETYPE_IA5_STRING, "ASCII" },
+		{ ASN1_ETYPE_TELETEX_STRING, "ISO-8859-1" },
+		{ ASN1_ETYPE_BMP_STRING, "UTF-16BE" },
+	};
+	const unsigned char *text;
+	unsigned int length;
+	size_t i;
 
-	switch (head < size ? der[0] : 0) {
-	case DER_UTF8:
-	case DER_NUMERIC:
-	case DER_PRINTABLE:
-	case DER_T61:
-	case DER_IA5:
-		return name_of(der + head, size - head);
-	case DER_BMP:
-		return name_of_utf16(der + head, size - head);
-	default:
-		return NULL;
+	for (i = 0; i < ARRAY_SIZE(strings); i++) {
+		if (asn1_decode_simple_der(strings[i].type, der, size, &text, &length))
+			continue;
+		/* Go allows a terminator in this type. */
+		if (strings[i].type == ASN1_ETYPE_BMP_STRING && length >= 2 &&
+		    !number_get(text + length - 2, 2))
+			length -= 2;
+		return name_in_utf8(strings[i].charset, text, length);
 	}
+	return NULL;
 }
 
-/* As in Go, the last common name counts. */
-static char *common_name(gnutls_x509_crt_t cert, bool raw)
+/* As in Go, the last common name counts. It is read as DER, because GnuTLS escapes its text. */
+static char *common_name(gnutls_x509_crt_t cert)
 {
-	char name[1024], *last = NULL;
+	unsigned char der[NAME_SIZE];
+	char *last = NULL;
 	unsigned int i;
 	size_t size;
 	int rc;
 
 	for (i = 0;; i++) {
-		size = sizeof(name);
-		rc = gnutls_x509_crt_get_dn_by_oid(cert, GNUTLS_OID_X520_COMMON_NAME, i, raw, name,
+		size = sizeof(der);
+		rc = gnutls_x509_crt_get_dn_by_oid(cert, GNUTLS_OID_X520_COMMON_NAME, i, true, der,
 						   &size);
 		if (rc == GNUTLS_E_REQUESTED_DATA_NOT_AVAILABLE)
 			return last;
 		free(last);
 		if (rc < 0)
 			return NULL;
-		last = raw ? name_of_der(name, size) : name_of(name, size);
+		last = name_of_der(der, (unsigned int)size);
 	}
 }
 
@@ -651,18 +653,14 @@ static void read_peer_name(struct tls *t)
 
 	if (!length || gnutls_x509_crt_init(&cert))
 		return;
-	if (!gnutls_x509_crt_import(cert, chain, GNUTLS_X509_FMT_DER)) {
-		t->peer_name = common_name(cert, true);
-		t->escaped_name = common_name(cert, false);
-	}
+	if (!gnutls_x509_crt_import(cert, chain, GNUTLS_X509_FMT_DER))
+		t->peer_name = common_name(cert);
 	gnutls_x509_crt_deinit(cert);
 }
 
-const char *tls_peer_name(const struct tls *t, bool escaped)
+const char *tls_peer_name(const struct tls *t)
 {
-	if (!t)
-		return NULL;
-	return escaped ? t->escaped_name : t->peer_name;
+	return t ? t->peer_name : NULL;
 }
 
 static int establish(struct tls *t)

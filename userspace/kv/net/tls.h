@@ -32,10 +32,10 @@ void tls_close(struct tls *t);
 bool tls_is_established(const struct tls *t);
 /* Like recv(). Both do the handshake first, and fail with EAGAIN while it is not complete. */
 ssize_t tls_read(struct tls *t, void *to, size_t room);
-int tls_write(struct tls *t, struct buffer *plain);
+[[nodiscard]] int tls_write(struct tls *t, struct buffer *plain);
 void tls_goodbye(struct tls *t);
 /* The common name in the verified certificate of a client, or NULL. @t may be NULL. */
-const char *tls_peer_name(const struct tls *t, bool escaped);
+const char *tls_peer_name(const struct tls *t);
 /* Returns true, and fails the session, if a list has revoked its peer since the handshake. */
 bool tls_fail_if_revoked(struct tls *t);
 /* The session has failed, and not only because the connection has ended. */

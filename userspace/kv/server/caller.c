@@ -15,28 +15,20 @@ static void verify(struct call *call)
 }
 
 /* U11: a browser shows its certificate for any page, but a page has to know a token. */
-static const char *certified_name(const struct call *call, bool escaped)
+static const char *certified_name(const struct call *call)
 {
 	const bool counts = !call->identity.token && !call->from_web_page;
-	const char *name = counts ? tls_peer_name(call->conn->tls, escaped) : NULL;
+	const char *name = counts ? tls_peer_name(call->conn->tls) : NULL;
 
 	return name && strlen(name) <= NAME_LONGEST ? name : NULL;
 }
 
-static bool is_user(const char *name)
-{
-	return server.store && account_find(&server.store->logins.users, name);
-}
-
 void caller_begin(struct call *call, enum guard guard)
 {
-	const char *escaped = certified_name(call, true);
-	const char *name = certified_name(call, false) ? : escaped;
+	const char *name = certified_name(call);
 
 	if (name)
 		call->identity.name = text_of("%s", name);
-	if (escaped && strcmp(name, escaped))
-		call->identity.escaped = text_of("%s", escaped);
 	call->identity.guard = call->conn->guarded || call->from_web_page ? guard : GUARD_NONE;
 	if (call->conn->admission == ADMIT_NONE)
 		call->identity.refusal = ERR_GUARDED;
@@ -59,9 +51,6 @@ Kv__Caller *caller_of(struct call *call, Kv__Caller *caller)
 	verify(call);
 	kv__caller__init(caller);
 	caller->name = id->name ? : caller->name;
-	/* Release 0.4 finds the user of a certificate only under the escaped name. */
-	if (id->escaped && !is_user(id->name) && is_user(id->escaped))
-		caller->name = id->escaped;
 	caller->cluster = id->cluster;
 	/* No user has the empty name, so a stamp makes that an invalid token. */
 	caller->stamp = id->name ? id->stamp : 1;
@@ -72,8 +61,6 @@ bool caller_may_be_ahead(struct call *call)
 {
 	struct identity *id = &call->identity;
 
-	if (id->escaped)
-		return !server.serving && !call->barrier;
 	verify(call);
 	return id->token && !id->stamp && !call->barrier && token_is_well_formed(id->token);
 }

@@ -380,7 +380,7 @@ void caller_begin(struct call *call, enum guard guard);
 void caller_note_request(struct call *call);
 /* Fills and returns @caller, or returns NULL if the call shows no name. */
 Kv__Caller *caller_of(struct call *call, Kv__Caller *caller);
-/* The call has a token, or one of two names, that the store may not know yet. */
+/* The call has a token that the store may not know yet. */
 bool caller_may_be_ahead(struct call *call);
 /* The guard lets the call pass only after a barrier, if at all. */
 bool call_guard_is_in_doubt(struct call *call);
