@@ -1011,22 +1011,19 @@ def password_file_may_have_a_bom_and_crlf():
         server, file = group[1], group[1].data.with_suffix(".password")
         show = "--show", "--user", "root", "--password-file", file
 
-        def reset(line):
-            file.write_bytes(f"{line}\nsecond line\n".encode())
+        def reset(line, encoding="utf-8"):
+            file.write_bytes(f"{line}\nsecond line\n".encode(encoding))
             return subprocess.run(["paxos-kv", "--reset-root", "demo", "--password-file", file],
                                   env=group.env(1), capture_output=True, timeout=PATIENCE)
 
         enable(server)
-        for line, password in ("a\r", "a"), ("\ufeffb", "b"), ("\ufeff c\rd \r", " c\rd "):
+        for line, password in ("ä\r", "ä"), ("\ufeffb", "b"), ("\ufeff c\rd \r", " c\rd "):
             assert reset(line).returncode == 0
-            assert "quota" in server.tool(*show)
-            # Release 0.4 has set the whole line.
-            login(server, "root", password).call("UserChangePassword", name="root", password=line)
-            assert "quota" in server.tool(*show)
+            assert "quota" in server.tool(*show) and token(server, "root", password)
         assert b"is empty" in reset("\ufeff\r").stderr
-        assert BAD_LOGIN[1] in server.tool(*show, status=2)
-        login(server, "root", line).call("UserChangePassword", name="root", password="\ufeff\r")
-        assert "quota" in server.tool(*show)
+        for line, encoding in ("a", "utf-16"), ("a", "utf-16-le"), ("ä", "latin-1"):
+            assert b"is not UTF-8 text" in reset(line, encoding).stderr
+            assert "is not UTF-8 text" in server.tool(*show, status=1)
 
 
 def run_tool(server, *words, input="secret\n", status=0):

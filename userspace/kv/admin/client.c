@@ -20,7 +20,6 @@ struct client {
 	const struct url *url;
 	const char *user;
 	char *password, *token;
-	char *verbatim;		/* the password to try next, or NULL: see password_read() */
 	int fd;
 	struct tls *tls;
 	nghttp2_session *h2;
@@ -142,13 +141,6 @@ static void log_in(struct client *c)
 	login.password = c->password;
 	r = client_try(c, "/etcdserverpb.Auth/Authenticate", &login,
 		       &kv__login_response__descriptor);
-	/* Release 0.4 has set passwords with the BOM and the CR of their file. */
-	if (!r && c->verbatim && client_got(c, ERR_LOGIN)) {
-		free(c->password);
-		c->password = c->verbatim;
-		c->verbatim = NULL;
-		return log_in(c);
-	}
 	if (r)
 		c->token = text_of("%s", r->token);
 	else if (!client_got(c, ERR_LOGINS_OFF) && c->code != CODE_UNIMPLEMENTED)
@@ -165,10 +157,10 @@ void client_log_in_like(struct client *c, const struct client *like)
 	log_in(c);
 }
 
-static char *ask_password(const struct endpoint *e, char **verbatim)
+static char *ask_password(const struct endpoint *e)
 {
 	char *prompt = text_of("Password of %s at %s: ", e->user, e->url.text);
-	char *password = password_read(e->password_file, prompt, verbatim);
+	char *password = password_read(e->password_file, prompt);
 
 	free(prompt);
 	return password;
@@ -183,7 +175,7 @@ struct client *client_open(const struct endpoint *e)
 	c->endpoint = e;
 	c->url = &e->url;
 	c->user = e->user;
-	c->password = e->user ? ask_password(e, &c->verbatim) : NULL;
+	c->password = e->user ? ask_password(e) : NULL;
 	if (e->url.tls && !tls_load(&e->files))
 		exit(EXIT_FAILED);
 	client_connect(c);
@@ -214,7 +206,6 @@ void client_close(struct client *c)
 	buffer_free(&c->request);
 	buffer_free(&c->response);
 	free(c->password);
-	free(c->verbatim);
 	free(c->token);
 	free(c);
 }

@@ -111,11 +111,8 @@ char *quoted(struct bytes b);
 void client_advise(const char *advice);
 
 /* password.c */
-/*
- * Reads the first line of a file, of "-" for the input, or with NULL from the terminal. If it drops
- * a BOM or a CR, it sets *@verbatim to the whole line. @verbatim is NULL for a new password.
- */
-char *password_read(const char *path, const char *prompt, char **verbatim);
+/* Reads the first line of a file, of "-" for the input, or with NULL from the terminal. */
+char *password_read(const char *path, const char *prompt);
 void password_hash_new(const char *password, char hash[HASH_SIZE]);
 void admin_reset_root(const char *group, const char *password_file);
 

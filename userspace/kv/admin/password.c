@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Passwords for the commands, which never come from the command line (U7), and root's new one. */
 #include <errno.h>
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -10,54 +11,54 @@
 
 #define BOM	"\xef\xbb\xbf"
 
+static bool is_text(const char *line, size_t length)
+{
+	json_t *utf8 = json_stringn(line, length);
+
+	json_decref(utf8);
+	return utf8 && strlen(line) == length;
+}
+
+/* An editor shows neither a byte order mark nor the CR of a line's end. Spaces count. */
+static char *visible_part(const char *line)
+{
+	int length;
+
+	while (!strncmp(line, BOM, strlen(BOM)))
+		line += strlen(BOM);
+	length = (int)strcspn(line, "\n");
+	while (length && line[length - 1] == '\r')
+		length--;
+	return text_of("%.*s", length, line);
+}
+
 /* The name of the file stays out of the messages, since it may be a password by mistake. */
-static char *first_line(const char *path)
+static char *read_file(const char *path)
 {
 	FILE *file = strcmp(path, "-") ? fopen(path, "re") : stdin;
-	char *line = NULL;
+	char *line = NULL, *password;
 	size_t room = 0;
-	ssize_t length = file ? getline(&line, &room, file) : -1;
+	const ssize_t length = file ? getline(&line, &room, file) : -1;
 
 	if (!file || ferror(file))
 		die(EXIT_FAILED, "cannot read the file with the password: %m");
 	if (file != stdin)
 		fclose(file);
-	if (length > 0 && line[length - 1] == '\n')
-		line[--length] = '\0';
-	if (length <= 0 || strlen(line) != (size_t)length)
-		die(EXIT_FAILED,
-		    "invalid file with a password: expected it as the first line, in UTF-8");
-	return line;
-}
-
-/* An editor shows neither a byte order mark nor the CR of a line's end. */
-static char *visible_part(const char *line)
-{
-	const char *text = strncmp(line, BOM, strlen(BOM)) ? line : line + strlen(BOM);
-	const int length = (int)strlen(text);
-
-	return text_of("%.*s", length - (length && text[length - 1] == '\r'), text);
-}
-
-static char *read_file(const char *path, char **verbatim)
-{
-	char *line = first_line(path), *password = visible_part(line);
-
-	if (!verbatim && !*password)
-		die(EXIT_FAILED, "the password is empty");
-	if (verbatim && strcmp(line, password))
-		*verbatim = line;
-	else
-		free(line);
+	if (length > 0 && !is_text(line, (size_t)length))
+		die(EXIT_FAILED, "the file with the password is not UTF-8 text: save it as UTF-8");
+	password = visible_part(length > 0 ? line : "");
+	if (!*password)
+		die(EXIT_FAILED, "the password is empty: expected it in the first line of its file");
+	free(line);
 	return password;
 }
 
-char *password_read(const char *path, const char *prompt, char **verbatim)
+char *password_read(const char *path, const char *prompt)
 {
 	const char *typed;
 
 	if (path)
-		return read_file(path, verbatim);
+		return read_file(path);
 	if (!isatty(STDIN_FILENO))
 		die(EXIT_FAILED,
 		    "no terminal to ask for a password: use --password-file, --from-password-file for the source of an import, or --to-password-file for the target of an export");
@@ -75,8 +76,8 @@ void password_hash_new(const char *password, char hash[HASH_SIZE])
 
 static void hash_new_password(const char *path, char hash[HASH_SIZE])
 {
-	char *password = password_read(path, "New password of root: ", NULL);
-	char *again = path ? NULL : password_read(NULL, "Again: ", NULL);
+	char *password = password_read(path, "New password of root: ");
+	char *again = path ? NULL : password_read(NULL, "Again: ");
 
 	if (again && strcmp(password, again))
 		die(EXIT_FAILED, "the two passwords differ");
