@@ -534,22 +534,15 @@ def u6_idle_token_only_renews_leases():
             refuses(*BAD_TOKEN, Gateway(group[1].url, token=idle).call, "LeaseKeepAlive", ID=1)
 
 
-def u6_token_of_a_long_name_fits_release_0_4_while_it_serves():
-    with Group(2, start=False) as group:
-        clock, server, names = Clock(group), group[1], ["n" * size for size in (234, 235, 255)]
+def u6_use_extends_the_token_of_the_longest_name() -> None:
+    with Group(1, start=False) as group:
+        clock, server, name = Clock(group), group[1], "n" * 255
         clock.start(server)
-        # The entry of a server of format 2 at node 2, which takes tokens of up to 295 bytes.
-        group.ctl(1, "log", "append", "demo", "topic", "kv", "-", input=b"\1\0\2R\5\x12\1a\x18\2\n")
-        root = enable(server)
-        for name in names:
-            add_user(root, name, (READ, APP))
-        clients = [login(server, name) for name in names]
-        assert max(len(base64.urlsafe_b64decode(each.token + "==")) for each in clients) == 295
-        clock.start(group[2])
-        clients += [login(server, name) for name in names]
-        for wanted in [None] * 6, [None, BAD_TOKEN, BAD_TOKEN, None, None, None]:
-            clock.advance(3000)
-            assert [outcome(client.call, "Range", **APP) for client in clients] == wanted
+        add_user(enable(server), name, (READ, APP))
+        client = login(server, name)
+        for seconds, wanted in (3000, None), (3000, None), (4000, BAD_TOKEN):
+            clock.advance(seconds)
+            assert outcome(client.call, "Range", **APP) == wanted
 
 
 def u6_token_ttl_is_absolute():

@@ -22,7 +22,8 @@ from gateway import PATHS, PATIENCE, Gateway, Refused, encode
 from hosts import Hosts
 from ktap import wait_for
 from rpc import Rpc
-from servers import Group, ask, certify, events, output, ports, refuses
+from servers import Group, Server, ask, certify, events, output, ports, refuses
+from stores import Store
 
 TODAY = "paxos-kv"
 ALL = {"key": b"\0", "range_end": b"\0"}
@@ -217,6 +218,11 @@ def store_opens_after_an_upgrade_and_after_going_back(old):
             assert not list(server.data.glob("*.old*"))
 
 
+def has_dead_records(server: Server) -> bool:
+    position = next(each for each in Store(server.file.read_bytes()).records if each.label == b"@")
+    return bool(position.content[0] & 0x80)
+
+
 def unfinished_compaction_stays_on_its_host(old):
     """A slow watch keeps dead records in the file of today's server."""
     def compare():
@@ -251,11 +257,18 @@ def unfinished_compaction_stays_on_its_host(old):
         compare()
         room.scatter(one, 8000)
         room.flush(one)
+        stream = room.stall_watch(one, **ALL)
+        one.call("DeleteRange", **ALL)
         room.compact(one)
         one.stop()
+        stream.close()
+        assert has_dead_records(one)
         start(one, old)
         assert not re.search("rebuilding|loaded", one.said())
         compare()
+        wait_for(lambda: not one.metric("paxos_kv_compacting"))
+        one.stop()
+        assert not has_dead_records(one)
 
 
 def replace(group, draw, node, program):

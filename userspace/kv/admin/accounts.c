@@ -16,9 +16,6 @@ static bool exists(struct client *to, const Kv__Account *a, bool is_user)
 	if (is_user ? client_try(to, AUTH "UserGet", &user, &kv__roles_response__descriptor) :
 		      client_try(to, AUTH "RoleGet", &role, &kv__rights_response__descriptor))
 		return true;
-	/* Release 0.3 would take the step, and ignore its account. */
-	if (client_code(to) == CODE_UNIMPLEMENTED)
-		client_fail(to, "the server knows no users and roles: upgrade it");
 	if (!client_got(to, is_user ? ERR_NO_USER : ERR_NO_ROLE))
 		client_fail(to, NULL);
 	return false;

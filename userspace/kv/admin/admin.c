@@ -76,7 +76,7 @@ void admin_show(const struct endpoint *to)
 	printf("quota %" PRId64 "\nhistory %" PRId64 "\nused %" PRId64 "\n", r->quota, r->history,
 	       r->used);
 	printf("revision %" PRId64 "\ncompacted %" PRId64 "\n", r->header->revision, r->compacted);
-	/* Scripts for earlier releases may expect a number in each line. */
+	/* Scripts may expect a number in each line. */
 	if (r->short_revisions)
 		printf("revisions short\n");
 	client_close(c);

@@ -15,7 +15,6 @@
 #define LOOK_FIRST	(SECOND / 500)
 #define LOOK_LAST	(SECOND / 25)
 #define JOURNAL_TIME	(3 * SECOND)	/* for which commit_now() waits */
-#define PURGE_TIME	(20 * SECOND)	/* for which a compaction may delay a stop */
 /* The pause after all attempts have lacked room. They fill the disk for a moment. */
 #define RETRY_SOON	(SECOND / 2)	/* if there is more room, or a new compaction */
 #define RETRY_LATE	(5 * SECOND)	/* otherwise; the room does not show a user's quota */
@@ -56,12 +55,12 @@ static void *write_sealed(void *unused)
 	return unused;
 }
 
-/* Returns false if the node cannot be asked. With a module before 0.4, no commit waits. */
+/* Returns false if the node cannot be asked. */
 static bool try_writing(void)
 {
-	uint64_t journaled = UINT64_MAX;
+	uint64_t journaled;
 
-	if (paxosnl_log_journaled(server.log, &journaled) && errno != EOPNOTSUPP) {
+	if (paxosnl_log_journaled(server.log, &journaled)) {
 		wake_after(TICK);
 		return false;
 	}
@@ -197,25 +196,4 @@ void commit_now(struct position at)
 		if (!has_begun || !disk_is_midway(server.store->disk) || clock_now() >= end)
 			return;
 	}
-}
-
-/* These commits need no journal, because the position stays. */
-void commit_purge(struct position at)
-{
-	const struct position file = files_position();
-	const uint64_t end = clock_now() + PURGE_TIME;
-	struct store *s = server.store;
-
-	if (!s || !file.instance)
-		return;
-	holds_drop(s);
-	while (at.instance == file.instance && store_can_purge(s) && clock_now() < end) {
-		store_seal(s, file);
-		is_written = disk_write(s->disk);
-		disk_settle(s->disk);
-		if (!is_written && !disk_is_midway(s->disk))
-			break;
-	}
-	if (disk_is_marked(s->disk))
-		say("the next start finishes a compaction; until then, releases before 0.5 refuse the store");
 }

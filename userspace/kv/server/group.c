@@ -301,7 +301,6 @@ void group_close_store(void)
 		paxosnl_log_close(waiting);
 	waiting = NULL;
 	files_rescue();
-	commit_purge(position);
 	files_close();
 }
 

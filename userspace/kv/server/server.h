@@ -160,12 +160,10 @@ bool commit_is_writing(void);
 void commit_now(struct position at);
 /* Work that takes several commits waits for the next one. */
 bool commit_is_urgent(void);
-/* Deletes the dead records before the file is closed, so that earlier releases can read it. */
-void commit_purge(struct position at);
 
 /* files.c */
 /* Opens the store, unless that is done. Returns false if it has no room. */
-bool files_open(void);
+[[nodiscard]] bool files_open(void);
 /* Says why the store cannot be opened or flushed, or returns NULL. */
 const char *files_lack(void);
 void files_close(void);

@@ -11,11 +11,10 @@
 
 #define BASE64		sodium_base64_VARIANT_URLSAFE_NO_PADDING
 #define USES_MAX	262144	/* tokens, of 80 bytes each */
-#define TAIL_FORMAT	3	/* a server that knows this format reads the tail */
 
 /* The offsets in a token. */
 enum { SIGNATURE, CLUSTER = 16, STAMP = 24, EXPIRY = 32, NAME = 40 };
-/* In its tail, which lets uses extend EXPIRY. Release 0.4 ignores all from the zero byte on. */
+/* In its tail, which lets uses extend EXPIRY. The zero byte ends the name. */
 enum { TAIL_ZERO, TAIL_ID = 1, TAIL_IDLE = 9, TAIL_END = 13, TAIL_SIZE = 21 };
 #define TOKEN_MAX	(NAME + NAME_LONGEST + TAIL_SIZE)
 
@@ -41,12 +40,6 @@ static void sign(const uint8_t *token, size_t length, uint8_t *signature)
 			   server.store->logins.secret, SECRET_SIZE);
 }
 
-/* Release 0.4 counts the tail towards the limit of the name. */
-static bool all_servers_take_tail(size_t name_length)
-{
-	return name_length + TAIL_SIZE <= NAME_LONGEST || !servers_below(server.store, TAIL_FORMAT);
-}
-
 char *token_make(const Kv__Account *user)
 {
 	const uint64_t now = (uint64_t)time(NULL), idle = server.options.token_idle;
@@ -58,7 +51,7 @@ char *token_make(const Kv__Account *user)
 	number_put(token + STAMP, user_stamp(server.store, user), 8);
 	number_put(token + EXPIRY, idle ? MIN(now + idle, end) : end, 8);
 	memcpy(token + NAME, user->name, length - NAME);
-	if (idle && all_servers_take_tail(length - NAME)) {
+	if (idle) {
 		tail[TAIL_ZERO] = 0;
 		number_put(tail + TAIL_ID, random_id(), 8);
 		number_put(tail + TAIL_IDLE, idle, 4);

@@ -18,7 +18,7 @@
 #define POSITION_SIZE	28
 #define POSITION_TOTAL	20	/* offset of the sum of the checksums */
 #define LINEAGE_SIZE	16
-/* In the version of a file. Releases before 0.5 would count dead records, and refuse this bit. */
+/* In the version of a file that may have dead records, which a start must find again. */
 #define MARK_DEAD	0x80000000U
 #define OUT_OF_PLACE	"records are missing or out of place"
 
