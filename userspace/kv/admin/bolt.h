@@ -14,9 +14,10 @@ struct bolt {
 typedef const char *(*bolt_cb)(struct bytes key, struct bytes value, void *data);
 
 /* With @may_be_torn, one of the two heads suffices, as it does for bbolt after a power cut. */
-const char *bolt_open(struct bolt *b, struct bytes file, bool may_be_torn);
+[[nodiscard]] const char *bolt_open(struct bolt *b, struct bytes file, bool may_be_torn);
 /* Calls @each for the records of a bucket, in the order of their keys. */
-const char *bolt_walk(const struct bolt *b, const char *bucket, bolt_cb each, void *data);
+[[nodiscard]] const char *bolt_walk(const struct bolt *b, const char *bucket, bolt_cb each,
+				    void *data);
 
 bool bolt_has_magic(struct bytes file);
 

@@ -145,7 +145,7 @@ bool has_changed_since(struct client *c, struct mark mark);
  * Reads both listings, and counts their equal keys in @equal. Returns the quoted name of the first
  * key that differs, or NULL. A key may be missing where its lease has ended.
  */
-char *listings_compare(struct listing *a, struct listing *b, int64_t *equal);
+[[nodiscard]] char *listings_compare(struct listing *a, struct listing *b, int64_t *equal);
 
 /* export_accounts.c */
 /* An etcd that requires a login may have its root, and no other account. */

@@ -25,9 +25,9 @@ struct etcd_file {
 
 enum etcd_sum { SUM_RIGHT, SUM_WRONG, SUM_MISSING };
 
-enum etcd_sum etcd_file_check_sum(struct bytes bytes);
+[[nodiscard]] enum etcd_sum etcd_file_check_sum(struct bytes bytes);
 /* Checks all but the checksum. Returns NULL, or why @bytes are refused. Free @f in both cases. */
-const char *etcd_file_read(struct etcd_file *f, struct bytes bytes);
+[[nodiscard]] const char *etcd_file_read(struct etcd_file *f, struct bytes bytes);
 void etcd_file_free(struct etcd_file *f);
 
 #endif /* KV_ETCD_FILE_H */

@@ -16,9 +16,9 @@ struct tls_files {
 struct tls;
 
 /* Later sessions use these files. Returns false, with a message, and changes nothing then. */
-bool tls_load(const struct tls_files *files);
+[[nodiscard]] bool tls_load(const struct tls_files *files);
 /* The first load of a server. @files must last. */
-bool tls_serve(const struct tls_files *files);
+[[nodiscard]] bool tls_serve(const struct tls_files *files);
 /* Takes the server's certificate and key if they have changed and are good, and its @crl. */
 void tls_renew(void);
 /* Of the certificate that new connections get. Returns false if there is none. */

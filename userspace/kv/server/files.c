@@ -386,22 +386,35 @@ bool files_are_quarantined(void)
 	return server.is_outvoted || disk_is_damaged(server.store->disk);
 }
 
-enum paxosnl_status files_quarantine(void)
+[[nodiscard]] static enum paxosnl_status quarantine(void)
 {
 	return paxosnl_log_quarantine(server.log, server.is_outvoted ? PAXOSNL_STATE_DIVERGED :
 								       PAXOSNL_STATE_DAMAGED);
 }
 
 /* E17: only a file that the next start would open has a position. */
-enum paxosnl_status files_report(void)
+enum paxosnl_status files_try_report(void)
 {
 	files_check();
 	paxosnl_log_alive(server.log);
 	if (files_are_quarantined())
-		return files_quarantine();
+		return quarantine();
 	if (files_presence() != FILE_PRESENT)
 		return paxosnl_log_withdraw(server.log);
 	return paxosnl_log_durable(server.log, files_position().instance);
+}
+
+void files_report(void)
+{
+	if (files_try_report())
+		say("cannot report the position of %s: %s", paths[STORE],
+		    paxosnl_log_error(server.log));
+}
+
+void files_quarantine(void)
+{
+	if (quarantine())
+		say("cannot quarantine %s: %s", paths[STORE], paxosnl_log_error(server.log));
 }
 
 static void move_aside(bool is_damaged)
@@ -568,7 +581,7 @@ static bool is_lost_by(const struct store *s)
 }
 
 /* Builds and flushes the store in LOADED, or says why it cannot. */
-static const char *build_loaded(struct reading *r)
+[[nodiscard]] static const char *build_loaded(struct reading *r)
 {
 	struct disk *d = open_empty(paths[LOADED]);
 	const char *why;

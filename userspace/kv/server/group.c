@@ -229,7 +229,7 @@ static enum paxosnl_status attach(void)
 	paxosnl_log_set_timeout(server.log, REQUEST_TIME / 1000);
 	status = paxosnl_log_serve_streams(server.log, &service, save, load, NULL) ? :
 		 paxosnl_log_set_lineage(server.log, position.lineage) ? :
-		 files_report() ? :
+		 files_try_report() ? :
 		 paxosnl_log_recovery(server.log, &recovery);
 	if (status)
 		return status;

@@ -38,8 +38,8 @@ bool marks_set_outvoted(void)
 
 void marks_clear_outvoted(void)
 {
-	if (!unlinkat(directory, OUTVOTED, 0))
-		fsync(directory);
+	if (unlinkat(directory, OUTVOTED, 0) ? errno != ENOENT : fsync(directory))
+		say("cannot remove " OUTVOTED ", so the next start may not serve at once: %m");
 }
 
 void marks_note_repair(const char *kept)

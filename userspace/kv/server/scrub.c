@@ -119,6 +119,12 @@ static void follow_damage(const struct audit_view *v)
 	told.damaged_at = damage.at;
 }
 
+static void mark_outvoted(void)
+{
+	if (!marks_set_outvoted())
+		group_complain("cannot note in the data directory that the store is outvoted");
+}
+
 /* E21: no call gets another byte of an outvoted store. */
 static void follow_verdict(const struct audit_view *v)
 {
@@ -144,7 +150,7 @@ static void follow_verdict(const struct audit_view *v)
 	server.serving = false;
 	calls_fail(ERR_OUTVOTED);
 	watches_end();
-	marks_set_outvoted();
+	mark_outvoted();
 	files_quarantine();
 }
 
@@ -160,8 +166,8 @@ static void follow_lack(const struct audit_view *v)
 
 static void follow_quarantine(void)
 {
-	if (server.is_outvoted && !marks_set_outvoted())
-		group_complain("cannot note in the data directory that the store is outvoted");
+	if (server.is_outvoted)
+		mark_outvoted();
 	if (files_are_quarantined())
 		files_quarantine();
 	else if (told.is_quarantined && !commit_is_writing())

@@ -170,7 +170,7 @@ void files_close(void);
 struct position files_position(void);
 int files_directory(void);
 /* Like disk_write() and disk_settle(). */
-bool files_write(void);
+[[nodiscard]] bool files_write(void);
 void files_settle(struct position at);
 /* Takes the place of files_pack() and files_settle() if files_write() has had no room. */
 void files_settle_unwritten(void);
@@ -192,17 +192,19 @@ void files_rewrite_damaged(void);
 bool files_are_repairing(void);
 /* The store is damaged or outvoted, so it has no position and is not saved. */
 bool files_are_quarantined(void);
-enum paxosnl_status files_quarantine(void);
+void files_quarantine(void);
 /* LOAD_INVALID: no intact store can have given this snapshot. */
 enum load_result { LOAD_DONE, LOAD_FAILED, LOAD_INVALID };
-enum load_result files_load(FILE *snapshot, struct position at);
+[[nodiscard]] enum load_result files_load(FILE *snapshot, struct position at);
 const char *files_directory_path(void);
 /* The store's file, as the next start would find it. */
 enum presence { FILE_PRESENT, FILE_DELETED, FILE_REPLACED };
 enum presence files_presence(void);
 /* Updates that, and has a deleted file written anew. No commit may be writing. */
 void files_check(void);
-enum paxosnl_status files_report(void);
+/* Tells the node the position of the file, or that it has none. The second only logs a failure. */
+[[nodiscard]] enum paxosnl_status files_try_report(void);
+void files_report(void);
 void files_refuse_overwritten(void);
 /* Like files_check(), but waits for the new file. */
 void files_rescue(void);
@@ -211,7 +213,7 @@ void files_rescue(void);
 void marks_set_directory(int fd);
 bool marks_say_outvoted(void);
 /* Returns false if the mark cannot be written. */
-bool marks_set_outvoted(void);
+[[nodiscard]] bool marks_set_outvoted(void);
 /* These two are for any thread. @kept is the new path of the damaged file, NULL = it is gone. */
 void marks_clear_outvoted(void);
 void marks_note_repair(const char *kept);
@@ -222,11 +224,11 @@ void marks_delete_damaged(void);
 
 /* load.c; both ends return false if the new store has no room */
 void load_set_directory(int fd, const char *path);
-bool load_begin(uint64_t size);
+[[nodiscard]] bool load_begin(uint64_t size);
 bool load_note_record(const struct disk *d, size_t length);
 void load_note_lack(void);
 bool load_has_advanced(void);
-bool load_end(void);
+[[nodiscard]] bool load_end(void);
 /* The room that the last load has lacked, and that one would lack now; NULL = none. */
 const char *load_shortage(void);
 const char *load_coming_shortage(void);
@@ -383,9 +385,9 @@ bool caller_may_be_ahead(struct call *call);
 /* The guard lets the call pass only after a barrier, if at all. */
 bool call_guard_is_in_doubt(struct call *call);
 /* These three return the refusal that the call would get now. */
-enum error call_check_guard(struct call *call);
-enum error call_check(struct call *call, right_cb right, const void *request);
-enum error call_may(struct call *call, struct span span, enum access access);
+[[nodiscard]] enum error call_check_guard(struct call *call);
+[[nodiscard]] enum error call_check(struct call *call, right_cb right, const void *request);
+[[nodiscard]] enum error call_may(struct call *call, struct span span, enum access access);
 void callers_recheck(void);
 /* For &job.recheck. */
 void job_needs_root(struct job *job);

@@ -61,7 +61,7 @@ bool account_has_role(const Kv__Account *user, const char *role);
 bool account_fits(const Kv__Account *record, uint64_t *total);
 bool is_same_range(const Kv__Permission *a, const Kv__Permission *b);
 bool hash_is_valid(const char *hash);
-enum error check_login_change(const Kv__LoginChange *c);
+[[nodiscard]] enum error check_login_change(const Kv__LoginChange *c);
 /* The answer of a store without accounts. ERR_NONE = the change adds one, or changes nothing. */
 enum error login_change_in_vain(const Kv__LoginChange *c);
 enum error login_change_apply(struct store *s, const Kv__LoginChange *c);
@@ -80,9 +80,9 @@ void rights_note_key(const struct store *s, struct lease *l, const struct key *k
 /* A token is valid only while this is the number of its user (U6). */
 uint64_t user_stamp(const struct store *s, const Kv__Account *user);
 /* @caller is NULL for a client without a name, and @right is NULL for root's. */
-enum error rights_check(const struct store *s, const Kv__Caller *caller, right_cb right,
-			const void *request);
-enum error entry_check_rights(const struct store *s, const Kv__Entry *e);
+[[nodiscard]] enum error rights_check(const struct store *s, const Kv__Caller *caller,
+				      right_cb right, const void *request);
+[[nodiscard]] enum error entry_check_rights(const struct store *s, const Kv__Entry *e);
 enum error right_none(const struct actor *who, const void *request);
 enum error right_login(const struct actor *who, const void *request);
 enum error right_identity(const struct actor *who, const void *request);

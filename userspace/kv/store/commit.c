@@ -271,7 +271,7 @@ static void write_changes(struct writing *w, const struct place *dead, size_t co
 		write_edit(w, e->label, e->record);
 }
 
-static bool write_sealed(struct disk *d)
+[[nodiscard]] static bool write_sealed(struct disk *d)
 {
 	const struct place *dead = dead_sorted(&d->dead);
 	const size_t count = places_count(&d->dead.pass);

@@ -33,7 +33,7 @@ struct cursor {
 void cursor_open(struct cursor *c, struct store *s, const Kv__Range *r);
 void cursor_close(struct cursor *c);
 /* Must precede each step. @s may be a store that has replaced the first one. */
-enum error cursor_check(const struct cursor *c, const struct store *s);
+[[nodiscard]] enum error cursor_check(const struct cursor *c, const struct store *s);
 /* Both stop at step_is_over(). Only the second adds bytes, up to @room and one record. */
 void cursor_measure(struct cursor *c, struct answer *a, size_t visits);
 void cursor_write(struct cursor *c, struct answer *a, size_t visits, size_t room);

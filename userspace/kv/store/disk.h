@@ -89,7 +89,7 @@ uint64_t disk_room(const struct disk *d);
  * If disk_write() lacks room, it returns false, and the file and the changes stay as they are.
  */
 void disk_seal(struct disk *d, struct position at, uint32_t version, bool holds_dead);
-bool disk_write(struct disk *d);
+[[nodiscard]] bool disk_write(struct disk *d);
 void disk_settle(struct disk *d);
 /* Lets a later commit end with the changes so far, see plan.h. */
 void disk_add_stop(struct disk *d, struct position at, uint32_t version, bool holds_dead);
@@ -113,7 +113,7 @@ void disk_read_ahead(struct disk *d, bool on);
 void disk_put(struct disk *d, struct label at, struct bytes record);
 void disk_delete(struct disk *d, struct label label);
 /* Returns false if @cb or damage has ended the walk. Damage may show only at its end. */
-bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
+[[nodiscard]] bool disk_walk(struct disk *d, struct label from, disk_cb cb, void *data);
 
 /* Hides a dead change from walks and snapshots. Each commit deletes a bounded number of them. */
 void disk_discard(struct disk *d, struct place at);
@@ -134,7 +134,7 @@ bool disk_is_marked(const struct disk *d);
  * file. A foreign file is of another LMDB.
  */
 enum file_state { FILE_OPENS, FILE_DAMAGED, FILE_FOREIGN };
-enum file_state disk_check(const char *path);
+[[nodiscard]] enum file_state disk_check(const char *path);
 
 bool disk_is_damaged(const struct disk *d);
 struct damage disk_damage(const struct disk *d);
@@ -149,9 +149,9 @@ void disk_forget_damage(struct disk *d, uint64_t count);
 struct frozen *disk_freeze(struct disk *d, struct buffer dead);
 /* Until then, LMDB reuses no page that a commit frees. */
 bool disk_is_frozen(const struct disk *d);
-int disk_save(struct frozen *f, FILE *file);
+[[nodiscard]] int disk_save(struct frozen *f, FILE *file);
 /* Fills an empty disk from a snapshot. Returns a text if that is not valid, or has no room. */
-const char *disk_load(struct disk *d, FILE *file);
+[[nodiscard]] const char *disk_load(struct disk *d, FILE *file);
 /* The text for a snapshot of paxos-kv that no intact store can have given. */
 extern const char *const disk_invalid_snapshot;
 
@@ -173,7 +173,7 @@ struct scrub_result {
 typedef bool (*scrub_pace)(size_t bytes, void *data);
 
 /* Makes all checks of a start, on the disk's own bytes, and frees @f. For any thread. */
-struct scrub_result disk_scrub(struct frozen *f, scrub_pace pace, void *data);
+[[nodiscard]] struct scrub_result disk_scrub(struct frozen *f, scrub_pace pace, void *data);
 
 /* Gets the length of each record that a load adds, or 0 for one that is read. False = no room. */
 typedef bool (*disk_watcher)(const struct disk *d, size_t length);

@@ -91,7 +91,7 @@ void file_renew_reading(struct disk *d);
 /* commit.c */
 struct writing write_begin(struct disk *d);
 void write_edit(struct writing *w, struct label at, struct bytes record);
-bool write_end(struct writing *w);
+[[nodiscard]] bool write_end(struct writing *w);
 
 /* damage.c */
 /* Ends the guard of this thread. Without one, it ends the process. */
@@ -102,7 +102,7 @@ void file_note_damage(struct disk *d, const char *why, const struct label *at);
 
 /* walk.c */
 /* Like disk_walk(). */
-bool frozen_walk(struct frozen *f, struct label from, disk_cb cb, void *data);
+[[nodiscard]] bool frozen_walk(struct frozen *f, struct label from, disk_cb cb, void *data);
 void frozen_free(struct frozen *f);
 
 static inline void must(const struct disk *d, int rc)

@@ -14,7 +14,7 @@ void guard_unblock(void);
  * Returns NULL if @read has returned, and otherwise a constant text. @read may end at any place, so
  * it must take no lock, and its caller must own all memory that it allocates.
  */
-const char *guard_run(void (*read)(void *data), void *data);
+[[nodiscard]] const char *guard_run(void (*read)(void *data), void *data);
 /* Ends this thread's guard_run() with @why. Returns if there is none. */
 void guard_escape(const char *why);
 

@@ -9,23 +9,25 @@
 #define LOAD_STEP	(8 * MIB)	/* LMDB keeps the memory of its largest transaction */
 
 /* The disk writes one step of a load while the next is read. disk_write() later flushes all. */
-static void commit_step(struct writing *w)
+[[nodiscard]] static bool commit_step(struct writing *w)
 {
 	struct disk *d = w->disk;
+	bool had_room;
 	int fd;
 
 	must(d, mdb_env_set_flags(d->env, MDB_NOSYNC, 1));
-	write_end(w);
+	had_room = write_end(w);
 	must(d, mdb_env_set_flags(d->env, MDB_NOSYNC, 0));
 	must(d, mdb_env_get_fd(d->env, &fd));
 	if (sync_file_range(fd, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE) &&
 	    errno != ENOSYS)
 		must(d, errno);
+	return had_room;
 }
 
 const char *const disk_invalid_snapshot = "its records are not valid";
 
-static const char *load_records(struct writing *w, FILE *file, struct buffer *record)
+[[nodiscard]] static const char *load_records(struct writing *w, FILE *file, struct buffer *record)
 {
 	struct label last = position_label, label = label_of(0, 0, 0);
 	uint8_t head[MAGIC_SIZE];
@@ -53,8 +55,7 @@ static const char *load_records(struct writing *w, FILE *file, struct buffer *re
 		dirty += length + LABEL_MAX + SUM_SIZE;
 		if (dirty < LOAD_STEP)
 			continue;
-		commit_step(w);
-		if (w->lack)
+		if (!commit_step(w))
 			return strerror(w->lack);
 		*w = write_begin(w->disk);
 		dirty = 0;

@@ -161,7 +161,7 @@ uint64_t env_room(MDB_txn *txn, MDB_dbi dbi)
 }
 
 /* The copy must not take the room that the commits need. */
-static int check_room(const struct pack *p, MDB_env *from)
+[[nodiscard]] static int check_room(const struct pack *p, MDB_env *from)
 {
 	const uint64_t all = bytes_in_use(from), rest = all - MIN(all, bytes_in_use(p->env));
 	struct statvfs fs;
@@ -172,6 +172,7 @@ static int check_room(const struct pack *p, MDB_env *from)
 }
 
 /* A damaged file may have any length there. */
+[[nodiscard]]
 static int put(const struct step *s, MDB_val *key, MDB_val *value, unsigned int flags)
 {
 	if (value->mv_size > 2 * RECORD_MAX)
@@ -212,7 +213,7 @@ static int repeat_purge(const struct step *s, const struct dead *dead)
 	return rc;
 }
 
-static int copy_records(struct step *s, struct pack *p, size_t bytes)
+[[nodiscard]] static int copy_records(struct step *s, struct pack *p, size_t bytes)
 {
 	MDB_val key = { p->next.length, p->next.bytes }, value;
 	int rc = mdb_cursor_get(s->cursor, &key, &value, MDB_SET_RANGE);

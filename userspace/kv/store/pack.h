@@ -32,8 +32,8 @@ void pack_close(struct pack *p);
 const char *pack_error(int failure);
 
 /* For disk.c and commit.c. An environment is closed by the last of its users, in any thread. */
-int env_open(struct MDB_env **env, const char *path, bool writes);
-int env_open_again(struct MDB_env **env, struct MDB_env *earlier);
+[[nodiscard]] int env_open(struct MDB_env **env, const char *path, bool writes);
+[[nodiscard]] int env_open_again(struct MDB_env **env, struct MDB_env *earlier);
 /* After a commit has failed to write its root, LMDB begins no further transaction. */
 bool env_is_broken(struct MDB_env *env);
 void env_get(struct MDB_env *env);

@@ -22,10 +22,11 @@ struct pages {
 bool is_medium_error(int error);
 
 /* Each returns NULL, or says how the file is damaged. @count is 0 if it is not known. */
-const char *pages_read(struct pages *p, const struct disk *d, MDB_txn *txn, size_t count);
+[[nodiscard]] const char *pages_read(struct pages *p, const struct disk *d, MDB_txn *txn,
+				     size_t count);
 /* Compares the used pages on the disk with their copies in the page cache. */
-const char *pages_compare(const struct pages *p, scrub_pace pace, void *data);
+[[nodiscard]] const char *pages_compare(const struct pages *p, scrub_pace pace, void *data);
 /* In layout.c. @pace may be NULL. */
-const char *pages_check_layout(const struct pages *p, scrub_pace pace, void *data);
+[[nodiscard]] const char *pages_check_layout(const struct pages *p, scrub_pace pace, void *data);
 
 #endif /* KV_PAGES_H */

@@ -24,7 +24,7 @@ typedef void (*scan_cb)(struct scan *scan, const struct key *k, const struct ver
 void scan_open(struct scan *scan, struct store *s, struct span keys, int64_t revision);
 void scan_close(struct scan *scan);
 /* Must precede each step. @s may be a store that has replaced the first one. */
-enum error scan_check(const struct scan *scan, const struct store *s);
+[[nodiscard]] enum error scan_check(const struct scan *scan, const struct store *s);
 /* Stops at step_is_over(). */
 void scan_step(struct scan *scan, scan_cb cb, struct answer *a, size_t visits);
 

@@ -227,9 +227,9 @@ void format_require(int64_t format);
 enum error format_raise(struct store *s, int64_t format, unsigned int origin);
 
 /* check.c: the faults that a request has in any state */
-enum error check_range(const Kv__Range *r);
-enum error check_txn(const Kv__Txn *t);
-enum error check_entry(const Kv__Entry *e);
+[[nodiscard]] enum error check_range(const Kv__Range *r);
+[[nodiscard]] enum error check_txn(const Kv__Txn *t);
+[[nodiscard]] enum error check_entry(const Kv__Entry *e);
 
 /* history.c */
 void history_init(struct store *s);

@@ -11,6 +11,6 @@
  * Hashes with the salt and the cost of @like, or with a new salt if that is empty. It takes tens of
  * milliseconds, and may run in any thread. Returns false if the library has failed.
  */
-bool password_hash(const char *password, const char *like, char hash[HASH_SIZE]);
+[[nodiscard]] bool password_hash(const char *password, const char *like, char hash[HASH_SIZE]);
 
 #endif /* KV_PASSWORD_H */

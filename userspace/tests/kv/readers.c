@@ -101,7 +101,8 @@ bool watch_in_steps(struct replica *r, struct replica *whole, const struct inter
 		}
 	}
 	hold_drop(&hold);
-	disk_walk(m.store->disk, label_of(LABEL_CHANGE, (uint64_t)start, 0), model_event, &m);
+	if (!disk_walk(m.store->disk, label_of(LABEL_CHANGE, (uint64_t)start, 0), model_event, &m))
+		good = false;
 	good = good && !bytes_compare(buffer_bytes(&got.bytes), buffer_bytes(&m.events));
 	buffer_free(&got.bytes);
 	buffer_free(&m.events);

@@ -44,7 +44,8 @@ void replicas_close(void)
 void replica_commit(struct replica *r)
 {
 	store_seal(r->store, (struct position){ r->last.instance, ~r->last.instance });
-	disk_write(r->store->disk);
+	/* The tests of a full disk let this fail, and then check disk_lack(). */
+	(void)disk_write(r->store->disk);
 	disk_settle(r->store->disk);
 }
 
@@ -331,6 +332,7 @@ const char *changes(struct replica *r)
 {
 	while (compaction_is_due(r->store))
 		compaction_step(r->store, 2000);
-	disk_walk(r->store->disk, label_of(LABEL_CHANGE, 0, 0), list_change, NULL);
+	if (!disk_walk(r->store->disk, label_of(LABEL_CHANGE, 0, 0), list_change, NULL))
+		buffer_add_text(&listing, "damaged");
 	return end_listing();
 }

@@ -632,7 +632,7 @@ static void e17_a_commit_has_only_what_was_sealed(void)
 			store_seal(r->store, (struct position){ r->last.instance, 1, 77 });
 			fill(sealed, i, i + 60);
 		} else if (i == 120) {
-			disk_write(d);
+			check(disk_write(d));
 		} else if (i == 180) {
 			disk_settle(d);
 		}
@@ -1251,7 +1251,7 @@ static void e7_a_copy_of_the_file_follows_a_compaction(void)
 	scatter(r);
 	while (!p.complete && !p.failure) {
 		store_seal(r->store, (struct position){ r->last.instance });
-		disk_write(r->store->disk);
+		check(disk_write(r->store->disk));
 		disk_pack(r->store->disk, &p);
 		disk_settle(r->store->disk);
 	}
