@@ -178,7 +178,8 @@ static void notify_ready(void)
 	if (*path == '@')
 		to.sun_path[0] = '\0';
 	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	if (sendto(fd, "READY=1", strlen("READY=1"), 0, (struct sockaddr *)&to,
+	if (fd < 0 ||
+	    sendto(fd, "READY=1", strlen("READY=1"), 0, (struct sockaddr *)&to,
 		   (socklen_t)(sizeof(to.sun_family) + strlen(path))) < 0)
 		say("cannot notify %s: %m", path);
 	close(fd);

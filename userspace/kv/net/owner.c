@@ -55,6 +55,8 @@ static bool find_socket(const union ip_address *local, const union ip_address *r
 
 	if (fd < 0)
 		fd = socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+	if (fd < 0)
+		return false;
 	copy_end(local, request.body.id.idiag_src, &request.body.id.idiag_sport);
 	copy_end(remote, request.body.id.idiag_dst, &request.body.id.idiag_dport);
 	/* The kernel answers within send(). */
@@ -77,7 +79,7 @@ static bool is_open_client(const struct inet_diag_msg *s)
 
 uid_t owner_of_peer(int fd)
 {
-	union ip_address server, client;
+	union ip_address server = {}, client = {};
 	socklen_t length = sizeof(server);
 	struct inet_diag_msg found;
 
@@ -90,7 +92,7 @@ uid_t owner_of_peer(int fd)
 
 bool owners_are_known(int listener)
 {
-	union ip_address own;
+	union ip_address own = {};
 	socklen_t length = sizeof(own);
 	struct inet_diag_msg found;
 

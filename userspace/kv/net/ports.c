@@ -46,6 +46,8 @@ static int open_channel(const char *path, struct sockaddr_un *address)
 	const struct timeval patience = { .tv_sec = ANSWER_TIME };
 	const int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
 
+	if (fd < 0)
+		die(EXIT_FAILED, "cannot open a socket for %s: %m", path);
 	if (strlen(path) >= sizeof(address->sun_path))
 		die(EXIT_FAILED, "the path in " SOCKET_VARIABLE " is too long");
 	*address = (struct sockaddr_un){ .sun_family = AF_UNIX };

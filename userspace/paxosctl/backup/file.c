@@ -69,7 +69,8 @@ static uint64_t backup_offset(const struct backup *b, enum backup_part part)
 		fail("\"%s\" is no backup: expected a file from \"paxosctl backup save\"", b->path);
 		return EXIT_REFUSED;
 	}
-	rewind(b->file);
+	if (fseek(b->file, 0, SEEK_SET))
+		return fail("cannot read \"%s\": %s", b->path, strerror(errno));
 	crypto_generichash_init(&hash, NULL, 0, sizeof(sum));
 	for (at = 0; at < size - sizeof(sum) && !rc; at += n) {
 		progress_show("verifying the backup", at, size, PROGRESS_BYTES);

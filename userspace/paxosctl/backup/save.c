@@ -275,8 +275,7 @@ static int save_try(struct save *s)
 
 	if (store_init(&s->st, s->ctl->nl, s->st.name))
 		return fail_kernel(s->ctl->nl, "group \"%s\"", s->st.name);
-	rewind(s->file);
-	if (ftruncate(fileno(s->file), 0))
+	if (fseek(s->file, 0, SEEK_SET) || ftruncate(fileno(s->file), 0))
 		return save_fail(s);
 	crypto_generichash_init(&s->hash, NULL, 0, SNAPSHOT_SUM);
 	memset(s->trailer.length, 0, sizeof(s->trailer.length));

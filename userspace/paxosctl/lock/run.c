@@ -402,12 +402,14 @@ static int run_parse(struct run *r, int argc, char **argv, struct arg *args, siz
 {
 	int words = 0, rc = claimant_names(&r->c, &argc, &argv, true);
 
-	while (!rc && words < argc && strcmp(argv[words], "--"))
+	if (rc)
+		return rc;
+	while (words < argc && strcmp(argv[words], "--"))
 		words++;
-	if (!rc && words + 1 >= argc)
-		rc = argc && ctl_asks_help(argv[argc - 1]) ? EXIT_USAGE :
-		     fail("the command is missing: expected \"-- COMMAND\" at the end");
-	rc = rc ? : args_parse(words, argv, args, count);
+	if (words + 1 >= argc)
+		return argc && ctl_asks_help(argv[argc - 1]) ? EXIT_USAGE :
+		       fail("the command is missing: expected \"-- COMMAND\" at the end");
+	rc = args_parse(words, argv, args, count);
 	if (rc)
 		return rc;
 	r->task.argv = calloc((size_t)(argc - words), sizeof(*argv));

@@ -60,6 +60,9 @@ void census_add_self(struct margin_facts *f, const struct paxosnl *nl,
 	case PAXOS_CAUSE_MAJORITY_LOST:
 		if (g->state == PAXOS_STATE_NON_VOTING)
 			f->lost |= node;
+		break;
+	default:
+		break;
 	}
 }
 

@@ -207,8 +207,9 @@ static bool has_agreed_within(const struct host *h, uint64_t time)
 
 static void e20_a_day_has_one_scrub_at_the_start_and_one_each_hour(void)
 {
-	struct host *h = begin(3, HOUR);
+	struct host *h;
 
+	begin(3, HOUR);
 	pass(24 * HOUR + 10 * MINUTE);
 	for_each_host(h)
 		check(h->scrubs == 25 && has_agreed_within(h, HOUR) && !is_overdue(h));
@@ -311,8 +312,9 @@ static void e21_a_lost_ask_does_not_end_the_comparisons(void)
 /* The result that host 3 tells first is of a round before the request. */
 static void e21_a_request_waits_for_a_busy_server(void)
 {
-	struct host *h = begin(3, HOUR);
+	struct host *h;
 
+	begin(3, HOUR);
 	pass(MINUTE);
 	for_each_host(h)
 		h->scrubs = 0;
@@ -563,8 +565,9 @@ static void e21_a_much_slower_server_is_compared_too(void)
 
 static void e21_a_server_that_starts_during_a_scrub_is_compared_soon(void)
 {
-	struct host *h = begin(3, HOUR);
+	struct host *h;
 
+	begin(3, HOUR);
 	for_each_host(h)
 		h->scrub_time = MINUTE;
 	h = world.hosts;
