@@ -14,12 +14,14 @@ DESTDIR :=
 # Options of the tests, which the environment must not set by accident.
 CPUS :=
 RUNS :=
+ALL :=
 ALSO :=
 MAIN :=
 FIGURES :=
 JOIN :=
 LIST :=
 BASE :=
+EDITED :=
 MINUTES :=
 export COMMAND :=
 
@@ -113,9 +115,10 @@ clean:
 #: ------------------------------------
 
 #: make check-changed
-#:                run the parts of check-all whose inputs your branch has changed, the cheapest
-#:                first; LIST=1 only prints that plan with its CPU times, MINUTES=N ends it after
-#:                so many, and BASE=COMMIT replaces the commit where the branch began
+#:                run the tests that matter most for your branch's edits, in at most 90 minutes of
+#:                CPU time, or 45 if none is in kmod; MINUTES=N sets another limit, and LIST=1 only
+#:                prints the plan; BASE=COMMIT replaces the commit where the branch began, and
+#:                EDITED="FILE ..." the edits
 .PHONY: check-changed
 check-changed:
 	@scripts/ticker scripts/check --changed
@@ -126,6 +129,13 @@ check-changed:
 style:
 	@$(call ktap,scripts/style)
 
+#: make clang-tidy
+#:                look for bugs in the C files of userspace and tests that the last release lacks;
+#:                ALL=1 adds the rest of userspace, and T="FILE ..." names files
+.PHONY: clang-tidy
+clang-tidy:
+	@$(call ktap,ALL=$(ALL) scripts/clang-tidy $(T))
+
 #: make html      build the manual into build/html, and check its links
 .PHONY: html
 html:
@@ -133,8 +143,8 @@ html:
 
 #: make check-all run the tests, and print the totals; it leaves out soak, coverage, repeat, demo,
 #:                new inputs of fuzz, kv T="mixes scale", and all of bench but SHORT=1 and MAIN=1;
-#:                PARTS="style unit" selects some; it skips what has passed with the same inputs,
-#:                unless RECORD=no
+#:                PARTS="style unit" selects some; unless RECORD=no, it skips what has passed with
+#:                the same inputs, and each mutant whose file and test are unchanged
 .PHONY: check-all
 check-all:
 	@scripts/ticker scripts/check --all $(PARTS)

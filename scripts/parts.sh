@@ -5,6 +5,7 @@
 # Read the table tests/parts, whose head explains the columns.
 
 part_names=()
+gate_rows=()	# each is "PATHS|ITEMS"
 declare -A part_all part_ci part_class part_seconds part_packages part_goal part_paths part_runs
 declare -A path_sets
 
@@ -45,6 +46,13 @@ runs() {
 	part_runs[$1]=$2
 }
 
+# gate PATH... : ITEM...
+gate() {
+	[[ $* == *' :'* ]] || die "invalid row \"gate $*\": see the head of tests/parts"
+	expand_sets "$@"
+	gate_rows+=("${expanded/ :/|}")
+}
+
 # parts_where COLUMN VALUE: print the parts that have this value in part_COLUMN
 parts_where() {
 	local -n column=part_$1
@@ -57,7 +65,8 @@ parts_where() {
 
 # regex_of: read paths, and print an extended regex for the files that they stand for
 regex_of() {
-	tr -s ' ' '\n' | sed -E '/^$/d; s/^\+//; s/[.+]/\\&/g; s,\*,[^/]*,g; s/^\\\.$/.*/' |
+	tr -s ' ' '\n' | sort -u |
+		sed -E '/^$/d; s/^\+//; s/[.+]/\\&/g; s,\*,[^/]*,g; s/^\\\.$/.*/' |
 		paste -sd '|' | sed 's,.*,^(&)(/.*)?$,'
 }
 
@@ -65,7 +74,7 @@ regex_of() {
 inputs_of() {
 	{
 		echo "${path_sets[always]} ${part_paths[$1]}"
-		cut -d ' ' -f 2- <<<"${part_runs[$1]:-}"
+		cut -d ' ' -f 3- <<<"${part_runs[$1]:-}"
 	} | regex_of
 }
 

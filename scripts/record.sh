@@ -70,7 +70,7 @@ describe_settings() {
 	} | LC_ALL=C sort -u); do
 		case $name in
 		_ | PWD | OLDPWD | SHLVL | TERM | PATH | MAKEFLAGS | MAKELEVEL | CCACHE_*) ;;
-		BASE | JOBS | LIST | MINUTES | PARTS | RECORD | RUN_LIST) ;;
+		BASE | EDITED | JOBS | LIST | MINUTES | PARTS | RECORD | RUN_LIST) ;;
 		*) echo "$name=${!name@Q}" ;;
 		esac
 	done
