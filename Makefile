@@ -272,8 +272,8 @@ powercut:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut $(T))
 
 #: make upgrade   run a group of the last release on three virtual machines under load; upgrade
-#:                one machine after another, take one back, and upgrade it again; T=by-hand runs
-#:                the group without the service
+#:                one machine after another, take one back, and upgrade it again; T=by-hand
+#:                begins with the units paxos@, and migrates the group to the service
 .PHONY: upgrade
 upgrade:
 	@$(call ktap,SEED=$(SEED) tests/machines/upgrade $(T))

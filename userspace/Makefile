@@ -98,7 +98,9 @@ lib_sources := $(wildcard $(here)lib/*.c $(here)lib/*/*.c)
 ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
 tests := $(basename $(notdir $(wildcard $(here)tests/*_test.c)))
 headers := paxosnl.h paxosnl_requests.h paxos_access.h
-units := paxosd paxos@ paxos-leader@ paxos-snapshot@ paxos-kv@ paxos-kv-ports@
+units := paxosd paxos-kv@ paxos-kv-ports@
+# An installation of release 0.8 has left these; see "paxosctl service migrate".
+old_units := paxos@ paxos-leader@ paxos-snapshot@
 wg_dropins := $(UNITDIR)/wg-quick@.service.d
 
 lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)
@@ -306,6 +308,7 @@ else
 			$(here)systemd/$$unit.service.in >$(DESTDIR)$(UNITDIR)/$$unit.service && \
 		chmod 644 $(DESTDIR)$(UNITDIR)/$$unit.service || exit; \
 	done
+	rm -f $(old_units:%=$(DESTDIR)$(UNITDIR)/%.service)
 	$(INSTALL) -m 644 $(here)systemd/paxos-tunnels.target $(DESTDIR)$(UNITDIR)/
 	$(INSTALL) -D -m 644 $(here)systemd/wg-quick.conf $(DESTDIR)$(wg_dropins)/paxos.conf
 	$(INSTALL) -D -m 644 $(here)systemd/needrestart.conf $(DESTDIR)$(NEEDRESTART)
@@ -318,6 +321,8 @@ else
 	$(if $(DESTDIR),,ldconfig -p | grep -qF $(notdir $(shared)) || \
 		{ echo $(LIBDIR) >$(LDSOCONF) && ldconfig; })
 	$(if $(DESTDIR),,[ ! -d /run/systemd/system ] || systemctl daemon-reload)
+# The command prints why it cannot migrate a group, and "group health" reports that group.
+	$(if $(DESTDIR),,$(SBINDIR)/paxosctl service migrate || :)
 endif
 
 # After the reload, running units use the packaged files, if there are any.
@@ -334,7 +339,7 @@ uninstall:
 			linux/paxos_channel.h) \
 		$(addprefix $(DESTDIR)$(MANDIR)/,man8/paxosctl.8 man3/libpaxosnl.3 man3/paxosnl_*.3) \
 		$(addprefix $(DESTDIR),$(MANDIR)/man8/paxos-kv.8 $(SYSUSERSDIR)/paxos-kv.conf) \
-		$(units:%=$(DESTDIR)$(UNITDIR)/%.service) \
+		$(patsubst %,$(DESTDIR)$(UNITDIR)/%.service,$(units) $(old_units)) \
 		$(addprefix $(DESTDIR),$(UNITDIR)/paxos-tunnels.target $(wg_dropins)/paxos.conf)
 	for dir in $(addprefix $(DESTDIR),$(DATADIR) $(wg_dropins)); do \
 		[ ! -d $$dir ] || rmdir --ignore-fail-on-non-empty $$dir || exit; \

@@ -3,14 +3,14 @@
 #
 # Measurements of the module in special situations. NAME_run prints the row NAME.
 
-# Measure how fast a node reads its journal when "group sync" starts the node again. The journal
+# Measure how fast a node reads its journal when it is started again. The journal
 # contains a nearly full log of the default size.
 replay_run() {
 	local began us rc=0
 
 	disk_ms=0 disks_begin 3 && journalled 3 16 && pace_load 256 30000 >&2 &&
 		paxosctl -n n1 group show batch >/tmp/conf && paxosctl -n n1 group stop g1 &&
-		began=${EPOCHREALTIME/./} && paxosctl -n n1 group sync /tmp/conf &&
+		began=${EPOCHREALTIME/./} && paxosctl -n n1 -b /tmp/conf &&
 		us=$((${EPOCHREALTIME/./} - began)) &&
 		paxosctl -j -n n1 group show g1 | jq -c --argjson us $us '.[0] | { system: "replay",
 			entries: .prefix, entries_per_second: (.prefix * 1e6 / $us | round) }' || rc=1

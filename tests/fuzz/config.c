@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fuzzes the parsers of group files, stored configurations, files for "group sync" and the files of
+ * Fuzzes the parsers of group files, stored configurations, files of the unit paxos@ and those of
  * "service allow". Each gets the whole input. A file that is accepted must print as a text that
  * reads back as itself, and is refused if it loses its end.
  */

@@ -197,8 +197,8 @@ class Machine:
             mount -t ext4 /dev/vdb /var/lib/paxos && {command}''')
 
     def begin_group(self, first='true'):
-        """Add the group and start a candidate, as the systemd units would do."""
-        self.begin_host(f'''{first} && echo '{self.conf(GROUP)}' | paxosctl group sync - keep &&
+        """Add the group and start a candidate."""
+        self.begin_host(f'''{first} && echo '{self.conf(GROUP)}' | paxosctl -b - &&
             (paxosctl leader run g >/run.log 2>&1 &)''')
 
 

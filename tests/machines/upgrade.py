@@ -4,8 +4,9 @@
 The test that tests/machines/upgrade runs. Each machine runs the module, the tool and the library of
 one release, "old" or "new": a candidate, a helper, a monitor, the application tally.c, and a client
 whose values come from this program. machine.py explains the arguments. If $KIND is "joined", the
-service runs candidate and helper. The old release sends the values in clear text, and the group
-must encrypt by itself when its last host is upgraded.
+service runs candidate and helper. Otherwise the hosts begin as the units paxos@ of 0.8 run them,
+and are migrated to the service. The old release sends the values in clear text, and the group must
+encrypt by itself when its last host is upgraded.
 
 Before a machine changes its release, its client gets all outstanding results. The other two clients
 go on. The values are the numbers from 1 on, so tally.c can tell whether it got each exactly once.
@@ -27,7 +28,8 @@ from machine import DIRECTORY, NODES, PATIENCE, SEED, Machine, wait_until
 TIMEOUT = 8         # seconds; the upper bound of the election timeout
 LONGEST = 2 * TIMEOUT
 OLD = 'old'
-KEY, CONF = '/var/lib/paxos/key', '/var/lib/paxos/conf'
+KEY, CONF = '/var/lib/paxos/key', '/etc/paxos/g.conf'
+WANTS = '/etc/systemd/system/multi-user.target.wants'
 SETTINGS = f'window 64 window-bytes 131072 heartbeat 100 timeout {TIMEOUT - 1}000 {TIMEOUT}000'
 GROUP = f'journal /dev/vda key {KEY} {SETTINGS} log-size 3145728 trim after-snapshot'
 LENGTHS = [0] * 10 + [500] * 3 + [5000] * 2 + [32768]
@@ -76,10 +78,16 @@ class Client(threading.Thread):
 
 
 class Host(Machine):
-    """A host whose group is set up by hand."""
+    """A host under the service. Its /etc/paxos and its units' links are on the disk."""
 
     release = version = load = None
-    candidate, helper = 'candidate', 'helper'   # the programs that do these jobs
+    candidate = helper = 'service'      # the programs that do these jobs
+
+    def begin_host(self, command):
+        mounts = ''.join(f'mkdir -p {path} /var/lib/paxos{path} && '
+                         f'mount --bind /var/lib/paxos{path} {path} && '
+                         for path in ('/etc/paxos', WANTS))
+        super().begin_host(mounts + command)
 
     def spawn(self, name, command, files=None):
         self.run(f'{command} {files or f">/{name}.log 2>&1"} & {name}=$!')
@@ -123,25 +131,28 @@ class Host(Machine):
         wait_until('the monitor', lambda: self.succeeds(
             "awk '$2 == 16 { print $4 }' /proc/net/netlink | grep -v '^0000[08]000$'"))
 
-    def store_conf(self):
-        self.run(f'paxosctl group show g batch >{CONF} && sync')
-
     def start_group(self):
-        self.run(f'paxosctl group sync {CONF} keep')
-        self.start_programs()
+        self.spawn('service', 'paxosctl service run')
+        wait_until('a vote', lambda: self.succeeds('paxosctl group show g | grep "state voting"'))
+        self.spawn('application', 'tally g')
 
     def stop_group(self):
-        self.kill('candidate')
-        self.run('paxosctl group stop g')
+        self.kill('service')
 
     def last_snapshot(self):
-        """Returns a command that shows the snapshot, which stays until the group starts again."""
-        self.kill('helper')
-        return f'snapshot show file /var/lib/paxos/g.node{self.node}/snapshot'
+        """The helper may replace the snapshot until the service ends, so keep a link to it."""
+        self.run(f'cd /var/lib/paxos && ln -f g.node{self.node}/snapshot last && cd / && sync')
+        return 'snapshot show file /var/lib/paxos/last'
 
-    def start_programs(self):
-        self.spawn('candidate', 'paxosctl leader run g')
-        self.spawn('helper', 'paxosctl snapshot run g')
+    def reload(self):
+        """Upgrade as the manual says. The old service goes on, with the new module."""
+        self.install('new')
+        self.load.end()
+        self.check_drops()
+        self.read_events()
+        self.kill('application', 'monitor')
+        self.run(f'PATH=/sbin:/bin paxosctl module reload timeout {PATIENCE}000')
+        self.watch_module()
         self.spawn('application', 'tally g')
 
     def read_events(self):
@@ -162,7 +173,6 @@ class Host(Machine):
     def stop(self, cut):
         """End the release in good order, or by a power cut. Returns what it says of its files."""
         self.load.end()
-        self.store_conf()
         self.kill('application')
         snapshot = self.last_snapshot()
         files = {snapshot: self.show(snapshot)[0]}
@@ -192,41 +202,31 @@ class Host(Machine):
         self.start_group()
 
 
-class JoinedHost(Host):
-    """A host that has joined. Its /etc/paxos is on the disk, and the service keeps it current."""
+class UnitHost(Host):
+    """A host that runs the commands of the units of 0.8. The machines have no systemd."""
 
-    candidate = helper = 'service'
+    candidate, helper = 'candidate', 'helper'
 
-    def begin_host(self, command):
-        super().begin_host('mkdir -p /etc/paxos /var/lib/paxos/etc && '
-                           f'mount --bind /var/lib/paxos/etc /etc/paxos && {command}')
+    def enable_units(self) -> None:
+        self.run(f'paxosctl group show g batch >{CONF}')
+        for unit in 'paxos', 'paxos-leader':
+            self.run(f'ln -s /lib/systemd/system/{unit}@.service {WANTS}/{unit}@g.service')
+        self.spawn('candidate', 'paxosctl leader run g')
+        self.spawn('helper', 'paxosctl snapshot run g')
+        self.spawn('application', 'tally g')
 
-    def store_conf(self):
-        pass
-
-    def start_group(self):
+    def migrate(self) -> None:
+        """Install the new tool, and start and stop the processes as it would through systemd."""
+        boot = self.group()['boot']
+        self.run('ln -sf /new/paxosctl /bin && paxosctl service migrate')
+        if self.run(f'ls {WANTS}').split() != ['paxosd.service']:
+            sys.exit(f'node {self.node} has other units than paxosd for its next boot')
         self.spawn('service', 'paxosctl service run')
-        wait_until('a vote', lambda: self.succeeds('paxosctl group show g | grep "state voting"'))
-        self.spawn('application', 'tally g')
-
-    def stop_group(self):
-        self.kill('service')
-
-    def last_snapshot(self):
-        """The helper may replace the snapshot until the service ends, so keep a link to it."""
-        self.run(f'cd /var/lib/paxos && ln -f g.node{self.node}/snapshot last && cd / && sync')
-        return 'snapshot show file /var/lib/paxos/last'
-
-    def reload(self):
-        """Upgrade as the manual says. The old service goes on, with the new module."""
-        self.install('new')
-        self.load.end()
-        self.check_drops()
-        self.read_events()
-        self.kill('application', 'monitor')
-        self.run(f'PATH=/sbin:/bin paxosctl module reload timeout {PATIENCE}000')
-        self.watch_module()
-        self.spawn('application', 'tally g')
+        wait_until('a candidate', lambda: self.succeeds('grep -x paxos-leader /proc/*/comm'))
+        self.kill('helper', 'candidate')
+        self.candidate = self.helper = 'service'
+        if self.group()['boot'] != boot:
+            sys.exit(f'the migration has restarted node {self.node}')
 
 
 def others(host):
@@ -307,13 +307,8 @@ def end_step(text, elections):
 
 
 def hand_over(heir):
-    """A candidate that ends gives up the lead, so the leader's candidate must end last."""
-    leader = heir.leader()
-    for host in sorted(others(heir), key=lambda each: each.node == leader):
-        host.kill('candidate')
+    heir.run(f'paxosctl leader transfer g node {heir.node}')
     wait_under_load('the new leader', lambda: all(host.leader() == heir.node for host in hosts))
-    for host in others(heir):
-        host.spawn('candidate', 'paxosctl leader run g')
 
 
 def switch(host, release, cut=False, away=False):
@@ -375,10 +370,10 @@ def set_up_by_hand():
     for host in hosts:
         host.run(f'(umask 077; echo {key} >{KEY})')
         host.run(f"paxosctl journal create /dev/vda size 16M && echo '{host.conf(GROUP)}' | "
-                 'paxosctl group sync -')
+                 'paxosctl -b -')
     hosts[0].run(f'paxosctl group init g timeout {PATIENCE}000')
     for host in hosts:
-        host.start_programs()
+        host.enable_units()
         wait_until('a leader', lambda: host.leader() == 1)
 
 
@@ -425,6 +420,12 @@ def await_switch() -> None:
     wait_under_load('encryption', is_over)
 
 
+def await_stored_switch() -> None:
+    for host in hosts:
+        wait_under_load('the stored setting',
+                        lambda: host.succeeds('grep -w encrypt /etc/paxos/service/g.conf'))
+
+
 def check_switched() -> None:
     if not all(host.group()['encrypted'] for host in hosts) or capture_has_values():
         sys.exit('the group is not encrypted')
@@ -452,9 +453,7 @@ def upgrade_joined():
     await_switch()
     end_step('the last host is upgraded, and the group switches to encryption', int(leads))
     check_switched()
-    for host in hosts:
-        wait_under_load('the stored setting',
-                        lambda: host.succeeds('grep -w encrypt /etc/paxos/service/g.conf'))
+    await_stored_switch()
     print('ok each host has stored the setting, and a capture shows no value', flush=True)
     back = next(host for host in hosts if host.node != host.leader())
     switch(back, OLD, cut=True, away=True)
@@ -467,19 +466,26 @@ def upgrade_by_hand():
     set_up_by_hand()
     await_trims()
     end_step('three old nodes decide values, and trim their logs', 1)
-    switch(three, 'new', away=True)
-    end_step('a follower is upgraded, and gets a snapshot from an old node', 0)
+    three.migrate()
+    end_step('a follower is migrated while its node runs', 0)
+    switch(three, 'new', cut=True, away=True)
+    end_step('it boots under the service, and gets a snapshot from an old node', 0)
     hand_over(three)
     end_step('the new node leads two old nodes', 1)
-    switch(two, 'new')
-    end_step('a second follower is upgraded', 0)
+    two.migrate()
+    two.reload()
+    end_step('a second follower is migrated, and reloads the module', 0)
     hand_over(one)
     end_step('the old node leads two new nodes', 1)
     check_not_switched()
+    one.migrate()
+    end_step('the leader is migrated', 1)
+    leads = one.leader() == one.node
     switch(one, 'new')
     await_switch()
-    end_step('the leader is upgraded, and the group switches to encryption', 1)
+    end_step('the last host is upgraded, and the group switches to encryption', int(leads))
     check_switched()
+    await_stored_switch()
     back = hosts[one.leader() - 1]
     switch(back, OLD, cut=True, away=True)
     end_step('the leader goes back after a power cut, and gets a snapshot from a new node', 1)
@@ -492,7 +498,7 @@ def upgrade_by_hand():
 
 
 os.chdir(DIRECTORY)
-kinds = {'joined': (JoinedHost, upgrade_joined), 'by-hand': (Host, upgrade_by_hand)}
+kinds = {'joined': (Host, upgrade_joined), 'by-hand': (UnitHost, upgrade_by_hand)}
 kind, upgrade = kinds[os.environ['KIND']]
 hosts = [kind(node) for node in NODES]
 draw, numbers = random.Random(int(SEED)), itertools.count(1)

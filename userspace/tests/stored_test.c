@@ -116,35 +116,6 @@ static void parse_spec(struct group_spec *spec, const char *words)
 	free(argv);
 }
 
-static void first_difference_is_named(void)
-{
-	static const struct {
-		const char *want, *have, *any, *fixed;
-	} cases[] = {
-		{ "volatile auth none", "volatile auth none trim manual", "", "" },
-		{ "volatile auth none", "volatile auth none window 5", "window", "" },
-		{ "volatile auth none window 4", "volatile auth none window 5",
-		  "window", "window" },
-		{ "volatile auth none", "volatile auth none learner", "learner", "learner" },
-		{ "volatile auth none", "volatile auth none fast", "fast", "fast" },
-		{ "volatile auth none timeout 1 2", "volatile auth none timeout 1 3",
-		  "timeout", "" },
-		{ "volatile auth none", "volatile key /k", "key", "auth" },
-		{ "volatile key /k", "volatile auth none", "key", "" },
-		{ "journal /a auth none", "journal /b auth none", "journal", "journal" },
-		{ "volatile auth none", "journal /b auth none", "journal", "volatile" },
-	};
-	size_t i;
-
-	for (i = 0; i < ARRAY_SIZE(cases); i++) {
-		snprintf(tap_note, sizeof(tap_note), "case %zu: ", i);
-		parse_spec(&s.spec, cases[i].want);
-		parse_spec(&back.spec, cases[i].have);
-		check(!strcmp(settings_compare(&s.spec, &back.spec, false) ? : "", cases[i].any));
-		check(!strcmp(settings_compare(&s.spec, &back.spec, true) ? : "", cases[i].fixed));
-	}
-}
-
 static int print_node(FILE *file, const struct stored *config)
 {
 	stored_print(file, config);
@@ -437,7 +408,6 @@ int main(void)
 	run(group_file_prints_as_it_was_read);
 	run(files_of_0_2_are_read);
 	run(each_setting_prints_as_it_was_read);
-	run(first_difference_is_named);
 	run(truncated_files_are_refused);
 	run(bad_group_files_are_refused);
 	run(stored_node_gives_the_group_file_back);

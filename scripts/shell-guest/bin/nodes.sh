@@ -84,7 +84,7 @@ start_node() {
 		setsid --fork on "$1" paxosctl service run </dev/null >>"/run/nodes/$1.log" 2>&1
 		[ ! -e /run/nodes/kv ] || start_kv "$1"
 	else
-		on "$1" paxosctl group sync "/run/nodes/$1.conf" keep
+		on "$1" paxosctl -b "/run/nodes/$1.conf"
 	fi
 }
 

@@ -72,7 +72,7 @@ start() {
 	local i
 
 	for i; do
-		ctl "$i" group sync "$work/conf.$i" keep || return
+		ctl "$i" -b "$work/conf.$i" || return
 	done
 }
 

@@ -132,7 +132,7 @@ is_offered() {
 		[[ $1 =~ ^paxosctl\ (-j\ )?(metrics|group\ health|group\ show)(\ demo|\ db)?$ ]]
 }
 
-# as_app HOST COMMAND [OUTPUT...]. The units of a group that was set up by hand make no sockets.
+# as_app HOST COMMAND [OUTPUT...]. Only a stored group has sockets for users.
 as_app() {
 	local root=/proc/${init[$1]}/root
 

@@ -15,7 +15,7 @@ start_systemd() {
 	mkdir -p "$units"/service.d /etc/paxos /var/lib/paxos /var/tmp
 	# PrivateTmp would hide /tmp/bin.
 	install -D /tmp/bin/paxosctl /usr/local/sbin/paxosctl
-	for name in paxos{d,@,-leader@,-snapshot@,-kv@,-kv-ports@}.service; do
+	for name in paxos{d,-kv@,-kv-ports@}.service; do
 		sed "s,@SBINDIR@,/usr/local/sbin,; s,@BINDIR@,/usr/local/bin,; /^Wants=network/d" \
 			"$(dirname "$0")/../../userspace/systemd/$name.in" >"$units/$name"
 	done

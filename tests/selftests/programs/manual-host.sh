@@ -8,7 +8,7 @@
 set -u
 shopt -s nullglob
 PATH=/usr/local/bin:/tmp/bin:$PATH	# paxosctl starts systemctl with a PATH of its own
-active=/run/systemd/units/invocation:
+active=/run/active.
 enabled=/etc/systemd/system/multi-user.target.wants
 
 # load UNIT: put the settings of its file into the associative array $unit
@@ -39,10 +39,6 @@ start() {
 	[ ! -e "$active$1.service" ] || return 0
 	load "$1" || return
 	: >"$active$1.service"
-	if [ "${unit[Type]}" = oneshot ]; then
-		${unit[ExecStart]} && start "${unit[Wants]%.service}"
-		return
-	fi
 	supervise "$1" >>"$JOURNAL" 2>&1 </dev/null &
 	while sleep 0.1; do
 		[ -s "/run/$1.pid" ] || continue
@@ -52,15 +48,7 @@ start() {
 }
 
 stop() {
-	local -A unit=([Type]=simple)
-
-	load "$1" || return
 	[ -e "$active$1.service" ] || return 0
-	if [ "${unit[Type]}" = oneshot ]; then
-		stop "paxos-leader@${1#*@}" && stop "paxos-snapshot@${1#*@}" &&
-			${unit[ExecStopPost]} && rm "$active$1.service"
-		return
-	fi
 	rm "$active$1.service"
 	kill "$(<"/run/$1.pid")"
 	while [ -e "/run/$1.pid" ]; do
@@ -107,7 +95,7 @@ init() {
 	mount -n -t overlay -o "lowerdir=/etc,upperdir=$dir/etc,workdir=$dir/work" none /etc
 	mount -n --bind "$dir/lib" /var/lib
 	mount -n -t tmpfs -o mode=755 none /run
-	mkdir -p /run/systemd/{system,units} "$enabled" /etc/paxos
+	mkdir -p /run/systemd/system "$enabled" /etc/paxos
 	cat /proc/sys/kernel/random/uuid >/run/boot_id
 	mount -n --bind /run/boot_id /proc/sys/kernel/random/boot_id
 	echo app:x:4000:4000::/:/bin/sh >>/etc/passwd

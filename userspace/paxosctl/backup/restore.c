@@ -275,8 +275,8 @@ static int restore_prepare(struct restore *r)
 		rc = stored_write(s);
 	}
 	cleared = leftover_clear(r->ctl, r->name);
-	if (rc && stopped && stored_exists(r->name))
-		stored_start(r->ctl, r->name);
+	if (rc && stopped && stored_exists(r->name) && stored_start(r->ctl, r->name))
+		fail("the previous node stays stopped: fix that, and run \"paxosctl service reload\"");
 	stored_unlock(lock);
 	return rc ? : cleared;
 }

@@ -42,14 +42,14 @@ int host_find_local(const struct stored *s, uint32_t *node, uint32_t *other);
 int host_choose(const struct stored *s, uint32_t *node, const char *local);
 int host_bind(struct stored *s, const char *local);
 bool host_is_mistaken(struct ctl *ctl, const char *name);
-int host_check_one(const struct stored *s, const struct paxosnl_address *address);
-int host_check(const struct stored *s, uint64_t nodes);
+[[nodiscard]] int host_check_one(const struct stored *s, const struct paxosnl_address *address);
+[[nodiscard]] int host_check(const struct stored *s, uint64_t nodes);
 int host_count(int argc, char **argv, const struct arg *args, size_t count);
 
 /* file.c */
 
 int cluster_create(struct ctl *ctl, int argc, char **argv);
-int file_export(struct stored *s, char path[PATH_MAX], uint32_t joining);
+[[nodiscard]] int file_export(struct stored *s, char path[PATH_MAX], uint32_t joining);
 void file_print(struct print *p, const char *path);
 
 /* Read a group file that the operator names. Refuse one whose key other users can read. */
@@ -87,10 +87,10 @@ int cluster_await(struct ctl *ctl, const char *name, bool promote, uint32_t time
 int cluster_find(struct ctl *ctl, const char *name, struct paxosnl_group *group, bool *runs);
 
 /* Finish or take back what a killed command has begun. The caller holds stored_lock(). */
-int cluster_tidy(struct ctl *ctl, const char *name);
+[[nodiscard]] int cluster_tidy(struct ctl *ctl, const char *name);
 
 /* Refuse a name without a stored configuration if the kernel or the old units have it. */
-int cluster_check_name(struct ctl *ctl, const char *name);
+[[nodiscard]] int cluster_check_name(struct ctl *ctl, const char *name);
 
 /* Get the default path of a group's journal, and make its directory. */
 void cluster_journal(const char *name, char path[PATH_MAX]);
@@ -100,7 +100,7 @@ void cluster_journal(const char *name, char path[PATH_MAX]);
  * journal, and enable the service. An existing journal or configuration stays as it is, and
  * the group is never founded. @s becomes the configuration of the node.
  */
-int cluster_install(struct ctl *ctl, struct stored *s);
+[[nodiscard]] int cluster_install(struct ctl *ctl, struct stored *s);
 int cluster_join(struct ctl *ctl, int argc, char **argv);
 
 /* disk.c */
@@ -110,19 +110,20 @@ bool disk_is_detached(const char *journal);
 int disk_fail_detached(const char *journal);
 
 /* Refuse a place for a new journal that is not mounted, or that the service could not use. */
-int disk_check_place(struct ctl *ctl, const char *journal);
+[[nodiscard]] int disk_check_place(struct ctl *ctl, const char *journal);
 
 /* Refuse to go on with the journal of the stored node @s if its disk fails or hangs. */
-int disk_check_journal(struct ctl *ctl, const struct stored *s);
+[[nodiscard]] int disk_check_journal(struct ctl *ctl, const struct stored *s);
 
 /* Refuse to go on if the disk of the nodes' directories hangs or fails. */
-int disk_check_directory(const char *name);
+[[nodiscard]] int disk_check_directory(const char *name);
 
 /*
  * Give the stored node @s an empty journal at @path, and stop it. The old journal is neither read
  * nor changed. The caller holds stored_lock().
  */
-int disk_replace(struct ctl *ctl, struct stored *s, const char *path, const struct replacement *r);
+[[nodiscard]] int disk_replace(struct ctl *ctl, struct stored *s, const char *path,
+			       const struct replacement *r);
 
 /* adopt.c */
 
@@ -136,32 +137,36 @@ struct adopted {
 bool adopt_is_meant(const struct stored *s, const char *path);
 
 /* Store @path as the new name of the journal of @s. The caller holds stored_lock(). */
-int adopt_device(struct ctl *ctl, struct stored *s, const char *path, struct adopted *a);
-int adopt_undo(struct ctl *ctl, const char *name, const struct adopted *a);
+[[nodiscard]] int adopt_device(struct ctl *ctl, struct stored *s, const char *path,
+			       struct adopted *a);
+[[nodiscard]] int adopt_undo(struct ctl *ctl, const char *name, const struct adopted *a);
 
 /* others.c */
 
 /* Refuse unless the other hosts can spare the journal of @s. The caller holds stored_lock(). */
-int others_allow(struct ctl *ctl, const struct stored *s, enum requirement need, uint32_t winner);
+[[nodiscard]] int others_allow(struct ctl *ctl, const struct stored *s, enum requirement need,
+			       uint32_t winner);
 
 /* Likewise for a switch to an empty journal, unless @r has the word "force". */
-int others_allow_empty(struct ctl *ctl, const struct stored *s, const struct replacement *r);
+[[nodiscard]] int others_allow_empty(struct ctl *ctl, const struct stored *s,
+				     const struct replacement *r);
 
 /* replace.c; the caller holds stored_lock() */
 
 /* Give the stored node @s an empty journal at the same path, unless its journal works. */
-int replace_in_place(struct ctl *ctl, struct stored *s, const struct replacement *r);
+[[nodiscard]] int replace_in_place(struct ctl *ctl, struct stored *s, const struct replacement *r);
 
 /* Refuse if the losing log still runs here. @keeps is set if a new journal runs already. */
-int replace_check_winner(struct ctl *ctl, const struct stored *s, uint32_t winner, bool *keeps);
+[[nodiscard]] int replace_check_winner(struct ctl *ctl, const struct stored *s, uint32_t winner,
+				       bool *keeps);
 
 /* Check the winner's side, and set the node's snapshots aside. */
-int replace_yield(struct ctl *ctl, struct stored *s, uint32_t winner);
+[[nodiscard]] int replace_yield(struct ctl *ctl, struct stored *s, uint32_t winner);
 
 /* move.c */
 
 int cluster_move(struct ctl *ctl, int argc, char **argv);
-int cluster_check_public(struct ctl *ctl, const char *name);
+[[nodiscard]] int cluster_check_public(struct ctl *ctl, const char *name);
 
 /* status.c */
 
@@ -170,7 +175,7 @@ int cluster_status(struct ctl *ctl, int argc, char **argv);
 /* leave.c */
 
 /* Delete what a killed "cluster leave" has left. The group has no stored configuration. */
-int cluster_finish_leave(struct ctl *ctl, const char *name);
+[[nodiscard]] int cluster_finish_leave(struct ctl *ctl, const char *name);
 int cluster_leave(struct ctl *ctl, int argc, char **argv);
 
 #endif /* PAXOSCTL_CLUSTER_H */

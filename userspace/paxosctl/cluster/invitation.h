@@ -30,7 +30,7 @@ int invitation_begin(struct ctl *ctl, const char *name, uint64_t end,
 		     struct invitation_start *start);
 
 /* Announce @member as a learner. Unless @won is set, its id has gone to another host. */
-int invitation_record(struct ctl *ctl, const struct invitation_start *start,
-		      const struct paxosnl_member *member, uint64_t end, bool *won);
+[[nodiscard]] int invitation_record(struct ctl *ctl, const struct invitation_start *start,
+				    const struct paxosnl_member *member, uint64_t end, bool *won);
 
 #endif /* PAXOSCTL_INVITATION_H */

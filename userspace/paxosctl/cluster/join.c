@@ -72,7 +72,11 @@ int cluster_check_name(struct ctl *ctl, const char *name)
 	snprintf(path, sizeof(path), "%s/%s.conf", stored_root(), name);
 	if (rc || (!runs && !path_may_exist(path)))
 		return rc;
-	fail("this host has a group \"%s\" that was set up by hand", name);
+	if (runs)
+		fail("this host has a group \"%s\" that was set up by hand", name);
+	else
+		fail("this host has a group \"%s\" that was set up by hand: migrate or delete \"%s\"",
+		     name, path);
 	return EXIT_REFUSED;
 }
 
@@ -264,8 +268,8 @@ static void undo(struct ctl *ctl, const struct stored *s, const struct join *j)
 		unlink(s->spec.journal);
 	if (!rc)
 		rc = j->kept ? stored_unlink(name, STORED_CONF) : stored_remove(name);
-	if (!rc)
-		leftover_clear(ctl, name);
+	if (rc || leftover_clear(ctl, name))
+		fail("the failed join has left files of \"%s\" on this host", name);
 	stored_unlock(lock);
 }
 
@@ -404,8 +408,8 @@ static int install(struct ctl *ctl, struct stored *s, struct join *j)
 	rc = rc ? : stored_start(ctl, name);
 	if (rc && j->fresh)
 		undo(ctl, s, j);
-	if (rc && *j->adopted.before)
-		adopt_undo(ctl, name, &j->adopted);
+	if (rc && *j->adopted.before && adopt_undo(ctl, name, &j->adopted))
+		fail("the stored configuration of \"%s\" may still name the new device", name);
 	stored_unlock(lock);
 	return rc ? : enable_service(ctl);
 }

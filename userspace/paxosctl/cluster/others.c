@@ -184,7 +184,8 @@ static int ask_by_probe(struct ctl *ctl, const struct stored *s, const struct ot
 static void restart_quietly(struct ctl *ctl, const char *name)
 {
 	fail_quietly(true);
-	stored_start(ctl, name);
+	/* This start is expected to fail. */
+	(void)stored_start(ctl, name);
 	fail_quietly(false);
 }
 

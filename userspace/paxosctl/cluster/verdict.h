@@ -26,7 +26,7 @@ struct device_stamp verdict_trial(const struct device_stamp *stamp,
 				  const struct journal_facts *named);
 
 /* Is it known that overwriting @f destroys nothing but the journal of this node? */
-bool verdict_may_overwrite(const struct journal_facts *f, uint32_t id, uint32_t node);
+[[nodiscard]] bool verdict_may_overwrite(const struct journal_facts *f, uint32_t id, uint32_t node);
 
 enum requirement {
 	NEED_QUORUM,		/* the other voters that work are a quorum */

@@ -37,7 +37,7 @@ static inline uint32_t socket_rights(enum socket_kind kind)
 /* allow.c */
 
 int socket_address(const char *name, const char *file, struct sockaddr_un *address);
-int permission_apply(const char *path, const struct permission *p);
+[[nodiscard]] int permission_apply(const char *path, const struct permission *p);
 int allowed_read(const char *name, struct allowed *a);
 bool allowed_transfer(const char *name);
 void allowed_print(struct print *p, const struct allowed *a);
@@ -64,7 +64,7 @@ struct permission permission_of(const char *path);
 int holder_read(int fd, struct holder *h);
 bool holder_is_admitted(const struct holder *h, const struct permission *p);
 int holder_lend(struct paxosnl_channel *ch, int fd, const char *name, enum socket_kind kind);
-int holders_revoke(struct ctl *ctl, const char *name, enum socket_kind kind,
-		   const struct permission *p);
+[[nodiscard]] int holders_revoke(struct ctl *ctl, const char *name, enum socket_kind kind,
+				 const struct permission *p);
 
 #endif /* PAXOSCTL_ALLOW_H */

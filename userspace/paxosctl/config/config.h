@@ -47,6 +47,11 @@ static inline void path_set_encrypt(struct paxosnl_path *path, bool on)
 	path->encrypt = on;
 }
 
+static inline bool group_is_same_node(const struct paxosnl_group *a, const struct paxosnl_group *b)
+{
+	return a->id == b->id && a->node == b->node;
+}
+
 /* Get the address at which the members reach the node. */
 static inline const struct paxosnl_address *spec_address(const struct group_spec *spec)
 {
@@ -56,22 +61,16 @@ static inline const struct paxosnl_address *spec_address(const struct group_spec
 void settings_args(struct group_spec *spec, enum settings_use use, struct arg *args, size_t *count);
 int settings_parse(int argc, char **argv, struct group_spec *spec, struct arg *args, size_t count);
 void settings_fill(struct group_spec *spec);
-const char *settings_compare(const struct group_spec *want, const struct group_spec *have,
-			     bool fixed);
 int group_parse_as(int argc, char **argv, struct group_spec *spec, enum settings_use use);
 int group_parse(int argc, char **argv, struct group_spec *spec);
 void group_batch_add(FILE *file, const struct paxosnl_group *group,
 		     const struct paxosnl_path *path);
 
-/* compare.c */
-
-#define DIFFERS_MAX	24
+/* defaults.c */
 
 uint64_t group_log_size(const struct paxosnl_group *group);
-int group_check(const struct paxosnl_group *group, uint32_t voters);
+[[nodiscard]] int group_check(const struct paxosnl_group *group, uint32_t voters);
 void group_omit_default_quorums(struct paxosnl_group *group);
-int group_compare(struct paxosnl *nl, const struct group_spec *spec,
-		  const struct paxosnl_member *members, char differs[DIFFERS_MAX]);
 
 /* node.c */
 
@@ -87,12 +86,11 @@ int group_resume(struct ctl *ctl, struct stored *s);
 /* encrypt.c */
 
 void encrypt_by_default(struct group_spec *spec);
-void encrypt_if_marked(struct group_spec *spec);
 [[nodiscard]] int encrypt_settle(struct ctl *ctl, const char *name);
-int encrypt_change(struct ctl *ctl, const char *name, bool on, bool force);
+[[nodiscard]] int encrypt_change(struct ctl *ctl, const char *name, bool on, bool force);
 bool encrypt_is_complete(const struct paxosnl *nl, const struct paxosnl_group *group);
 void encrypt_note(struct ctl *ctl, const char *name);
-int encrypt_adopt(struct ctl *ctl, const char *name);
+[[nodiscard]] int encrypt_adopt(struct ctl *ctl, const char *name);
 
 /* member.c */
 
@@ -160,18 +158,18 @@ static inline bool journal_is_foreign(const struct journal_facts *f, uint32_t id
 }
 
 int do_journal(struct ctl *ctl, int argc, char **argv);
-int journal_for_group(struct paxosnl_group *group);
-int journal_provide(const char *path, uint64_t log_size, bool *made);
-int journal_renew(const char *device, uint64_t log_size);
+[[nodiscard]] int journal_for_group(struct paxosnl_group *group);
+[[nodiscard]] int journal_provide(const char *path, uint64_t log_size, bool *made);
+[[nodiscard]] int journal_renew(const char *device, uint64_t log_size);
 void journal_examine(const char *path, bool whole, struct journal_facts *f);
-int journal_sync_directory(const char *path);
-int journal_check_unused(const char *path, uint64_t log_size);
+[[nodiscard]] int journal_sync_directory(const char *path);
+[[nodiscard]] int journal_check_unused(const char *path, uint64_t log_size);
 bool journal_owner(const char *path, uint32_t *id, uint32_t *node);
-bool journal_belongs(int fd, uint32_t id, uint32_t node);
-int journal_wait_closed(struct paxosnl *nl, const char *name, const char *path);
+[[nodiscard]] bool journal_belongs(int fd, uint32_t id, uint32_t node);
+[[nodiscard]] int journal_wait_closed(struct paxosnl *nl, const char *name, const char *path);
 
 /* enlarge.c */
 
-int enlarge_prepare(struct ctl *ctl, const char *name, uint64_t log_size, int *lock);
+[[nodiscard]] int enlarge_prepare(struct ctl *ctl, const char *name, uint64_t log_size, int *lock);
 
 #endif /* PAXOSCTL_CONFIG_H */

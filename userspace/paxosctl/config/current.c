@@ -83,11 +83,6 @@ static int observe_or_fail(struct ctl *ctl, const char *name, struct stored *s)
 	return error ? fail_kernel(ctl->nl, "group \"%s\"", name) : EXIT_DONE;
 }
 
-static bool is_same_node(const struct paxosnl_group *a, const struct paxosnl_group *b)
-{
-	return a->id == b->id && a->node == b->node;
-}
-
 /*
  * Does this network namespace run the stored node? Another namespace may have another node of the
  * same name. If @runs is set, @s is the stored configuration, without the key. The function fails
@@ -108,7 +103,7 @@ int stored_runs(struct ctl *ctl, const char *name, struct stored *s, bool *runs)
 	if (stored_read_keyless(name, s))
 		return fail("the stored configuration of \"%s\" is unusable: correct it, or run \"paxosctl service add %s\"",
 			    name, name);
-	*runs = is_same_node(&s->spec.group, &group);
+	*runs = group_is_same_node(&s->spec.group, &group);
 	return EXIT_DONE;
 }
 
@@ -183,7 +178,8 @@ static int start_locked(struct ctl *ctl, const char *name, struct stored *s)
 
 	if (rc)
 		return rc;
-	if (!paxosnl_group_get(ctl->nl, name, &running) && !is_same_node(&s->spec.group, &running))
+	if (!paxosnl_group_get(ctl->nl, name, &running) &&
+	    !group_is_same_node(&s->spec.group, &running))
 		return fail_other_node(&s->spec.group, &running);
 	if (s->spec.group.auth == PAXOS_AUTH_KEY) {
 		stored_path(name, STORED_KEY, path);
@@ -236,7 +232,7 @@ static int update_locked(struct ctl *ctl, const char *name, struct stored *befor
 
 	if (rc)
 		return rc;
-	if (!is_same_node(&before->spec.group, &s->spec.group))
+	if (!group_is_same_node(&before->spec.group, &s->spec.group))
 		return fail_other_node(&before->spec.group, &s->spec.group);
 	inherit_state(s, before);
 	stamp_renew(ctl, before);
@@ -296,7 +292,7 @@ static int adopt_locked(struct ctl *ctl, const char *name, struct stored *before
 	if (rc)
 		return rc;
 	if (stored_exists(name) && !stored_read_keyless(name, before)) {
-		if (!is_same_node(&before->spec.group, &s->spec.group))
+		if (!group_is_same_node(&before->spec.group, &s->spec.group))
 			return fail_other_node(&before->spec.group, &s->spec.group);
 		inherit_state(s, before);
 	} else {

@@ -8,7 +8,6 @@
 #include <poll.h>
 #include <string.h>
 
-#include "helper/run.h"
 #include "netlink/nl.h"
 #include "stored.h"
 
@@ -112,7 +111,8 @@ static int turn_on(struct ctl *ctl, const char *name, bool force)
 	rc = store_setting(ctl, name, true);
 	if (!rc && encrypt_request(ctl, name, true, force)) {
 		rc = fail_request(ctl, name);
-		stored_note(ctl, name);
+		if (stored_note(ctl, name))
+			fail("the next start of \"%s\" may turn encryption on", name);
 	}
 	stored_unlock(lock);
 	return rc;
@@ -162,13 +162,6 @@ int encrypt_settle(struct ctl *ctl, const char *name)
 
 	stored_unlock(lock);
 	return rc;
-}
-
-/* A file with neither word gets "encrypt" if its node has switched. */
-void encrypt_if_marked(struct group_spec *spec)
-{
-	if (marker_exists(spec->name, spec->group.node))
-		encrypt_by_default(spec);
 }
 
 /* Do all members have the setting? @group is the one that @nl has delivered last. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The text of a stored configuration, of a group file, and of a file for "group sync". All are
- * batch files; the first two have further commands, and are refused if they have lost their end.
+ * The text of a stored configuration, of a group file, and of a file of the unit paxos@ of release
+ * 0.8. All are batch files; the first two have further commands, and are refused if they have lost
+ * their end.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -13,8 +14,8 @@
 
 /**
  * struct parser - a file that is being read
- * @s: the result; for "group sync" a list, which begins empty
- * @use: the kind of file; SETTINGS_ADD is one for "group sync"
+ * @s: the result; for a file of paxos@ a list, which begins empty
+ * @use: the kind of file; SETTINGS_ADD is one of paxos@
  * @has_state: the command "state" has come
  */
 struct parser {
@@ -56,7 +57,7 @@ int stored_choose_node(struct stored *s, uint32_t node, const char *journal)
 	return EXIT_DONE;
 }
 
-struct stored *stored_find(struct stored *list, const char *name)
+static struct stored *stored_find(struct stored *list, const char *name)
 {
 	while (list && strcmp(list->spec.name, name))
 		list = list->next;
@@ -163,7 +164,7 @@ static int parse_line(void *data, int argc, char **argv)
 		    shared ? ", \"key\"" : "");
 }
 
-/* Reads a file for "group sync". Always free @list afterwards. For @effect, see batch_each(). */
+/* Reads a file of paxos@. Always free @list afterwards. For @effect, see batch_each(). */
 int stored_read_list(const char *path, struct stored **list, const char *effect)
 {
 	struct parser p = { .use = SETTINGS_ADD };

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Finds the service's process, the stored groups and the older units, and notifies systemd.
+ * Finds the service's process and the stored groups, and notifies systemd.
  */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
-#include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -15,9 +13,6 @@
 #include <unistd.h>
 
 #include "host.h"
-
-#define UNIT_LINKS	"{/etc/systemd/system/*.wants/,/run/systemd/units/invocation:}"
-#define OLD_UNITS	"paxos*@*.service"
 
 static int lock_open(int flags)
 {
@@ -108,84 +103,6 @@ bool service_is_outdated(void)
 	return end && !strcmp(end, " (deleted)");
 }
 
-/* Finds the systemd service in whose control group the process is. */
-bool unit_of_process(pid_t pid, char unit[NAME_MAX + 1])
-{
-	char path[64], text[PATH_MAX] = "", *end;
-	int fd;
-
-	snprintf(path, sizeof(path), "/proc/%d/cgroup", pid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return false;
-	(void)!read(fd, text, sizeof(text) - 1);
-	close(fd);
-	end = strstr(text, ".service\n");
-	if (!end)
-		return false;
-	*strchr(end, '\n') = '\0';
-	snprintf(unit, NAME_MAX + 1, "%.*s", NAME_MAX, basename(text));
-	return true;
-}
-
-/* Has systemd started this process, or its parent, as a unit that notifies it? */
-bool service_own_unit(char unit[NAME_MAX + 1])
-{
-	return getenv("NOTIFY_SOCKET") && !access("/run/systemd/system", F_OK) &&
-	       unit_of_process(getpid(), unit);
-}
-
-/* Does the process belong to the unit paxosd, which no boot would start? */
-bool service_is_disabled(pid_t pid)
-{
-	char unit[NAME_MAX + 1];
-	glob_t found;
-	bool enabled;
-
-	if (!unit_of_process(pid, unit) || strcmp(unit, "paxosd.service"))
-		return false;
-	enabled = glob("{/etc,/usr/lib,/lib}/systemd/system/*.{wants,requires}/paxosd.service",
-		       GLOB_BRACE | GLOB_NOSORT, NULL, &found) != GLOB_NOMATCH;
-	globfree(&found);
-	return !enabled;
-}
-
-/* What does the unit paxos-kv@NAME do? */
-enum unit_state kv_unit_state(const char *name)
-{
-	enum unit_state state = UNIT_UNUSED;
-	char pattern[PATH_MAX];
-	glob_t found;
-
-	snprintf(pattern, sizeof(pattern), UNIT_LINKS "paxos-kv@%s.service", name);
-	/* The link of a unit that runs would come last. */
-	if (!glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found))
-		state = strstr(found.gl_pathv[found.gl_pathc - 1], "/invocation:") ? UNIT_RUNS :
-										     UNIT_DOWN;
-	globfree(&found);
-	return state;
-}
-
-/* Does the unit paxos-leader@NAME run, and at the usual priority? */
-bool leader_unit_lacks_real_time(const char *name)
-{
-	char pattern[PATH_MAX], pid[16] = "";
-	glob_t found;
-	int fd = -1;
-
-	snprintf(pattern, sizeof(pattern),
-		 "/sys/fs/cgroup/{,systemd/}system.slice/*.slice/paxos-leader@%s.service/cgroup.procs",
-		 name);
-	if (!glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found))
-		fd = open(*found.gl_pathv, O_RDONLY | O_CLOEXEC);
-	globfree(&found);
-	if (fd < 0)
-		return false;
-	(void)!read(fd, pid, sizeof(pid) - 1);
-	close(fd);
-	return atoi(pid) > 0 && sched_getscheduler(atoi(pid)) == SCHED_OTHER;
-}
-
 /* The default directory is for the host's own network namespace, unless a service runs here. */
 bool stored_are_for_here(const struct ctl *ctl)
 {
@@ -250,63 +167,4 @@ int stored_each(void (*visit)(const char *name, void *data), void *data)
 	}
 	free(entries);
 	return 0;
-}
-
-static void old_units_add(json_t *units, char *path)
-{
-	char *name = strrchr(path, '@');
-	unsigned int unit;
-
-	*name++ = '\0';
-	path = strstr(strrchr(path, '/'), "paxos");
-	unit = !strcmp(path, "paxos-leader") ? OLD_CANDIDATE :
-	       !strcmp(path, "paxos-snapshot") ? OLD_HELPER :
-	       !strcmp(path, "paxos") ? OLD_GROUP : 0;
-	if (unit && cut_to_name(name, ".service"))
-		json_object_set_new(units, name,
-				    json_integer(json_integer_value(json_object_get(units, name)) |
-						 unit));
-}
-
-/*
- * Lists the older units that are enabled, and may not have started yet, or that run. systemd keeps
- * a link for each. The service asks at each look, which would be too often for systemctl.
- */
-json_t *old_units_read(void)
-{
-	json_t *units = json_object();
-	glob_t found;
-	size_t i;
-
-	if (sandbox_root())
-		return units;
-	if (!glob(UNIT_LINKS OLD_UNITS, GLOB_BRACE | GLOB_NOSORT, NULL, &found))
-		for (i = 0; i < found.gl_pathc; i++)
-			old_units_add(units, found.gl_pathv[i]);
-	globfree(&found);
-	return units;
-}
-
-/*
- * Returns what the service must leave to the older units; OLD_GROUP means everything. Of a stored
- * group they may run the candidate or the helper alone, to give it other options.
- */
-unsigned int old_units_of(const json_t *units, const char *name, bool stored)
-{
-	const unsigned int old = (unsigned int)json_integer_value(json_object_get(units, name));
-	char path[PATH_MAX];
-
-	if (stored)
-		return old;
-	snprintf(path, sizeof(path), "%s/%s.conf", stored_root(), name);
-	return old || *name == '.' || path_may_exist(path) ? OLD_GROUP : 0;
-}
-
-bool service_leaves_alone(const char *name)
-{
-	json_t *units = old_units_read();
-	const bool alone = old_units_of(units, name, stored_exists(name)) & OLD_GROUP;
-
-	json_decref(units);
-	return alone;
 }

@@ -112,7 +112,7 @@ static int change_locked(struct ctl *ctl, const struct stored *s, struct paxosnl
 	const char *name = s->spec.name;
 	const bool was_stored = stored_key_equals(name, change.key);
 	char file[PATH_MAX];
-	bool keeps_old;
+	bool keeps_old, undone;
 	struct survey v;
 	int rc = survey_take(ctl, name, &v);
 
@@ -130,10 +130,14 @@ static int change_locked(struct ctl *ctl, const struct stored *s, struct paxosnl
 	rc = stored_write_key(name, STORED_KEY, change.key) ? : group_request(ctl, &change, path);
 	if (!rc)
 		return change.force ? stored_unlink(name, STORED_OLD_KEY) : EXIT_DONE;
-	if (!before && !was_stored)
-		stored_unlink(name, STORED_KEY);
-	else if (before && !stored_write_key(name, STORED_KEY, before) && !keeps_old)
-		stored_unlink(name, STORED_OLD_KEY);
+	if (!before)
+		undone = was_stored || !stored_unlink(name, STORED_KEY);
+	else
+		undone = !stored_write_key(name, STORED_KEY, before) &&
+			 (keeps_old || !stored_unlink(name, STORED_OLD_KEY));
+	if (!undone)
+		fail("the stored key of \"%s\" may differ from the node's: repeat the command",
+		     name);
 	return rc;
 }
 

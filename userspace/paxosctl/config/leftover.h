@@ -32,6 +32,6 @@ int leftover_add_probe(struct ctl *ctl, const struct leftover_probe *p, struct g
 void leftover_end_probe(struct leftover_probe *p);
 
 /* Call this before a node starts, and before a command judges what the host has of the group. */
-int leftover_clear(struct ctl *ctl, const char *name);
+[[nodiscard]] int leftover_clear(struct ctl *ctl, const char *name);
 
 #endif /* PAXOSCTL_LEFTOVER_H */

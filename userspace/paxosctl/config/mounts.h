@@ -11,8 +11,8 @@ bool mount_is_missing(const char *path, char point[PATH_MAX]);
 bool mount_either_is_missing(const char *path, const char *other, char point[PATH_MAX]);
 bool mount_refuses_writes(int fd);
 bool mount_skips_flushes(int fd);
-int mount_check(const char *path);
+[[nodiscard]] int mount_check(const char *path);
 void mount_warn_of_name(struct ctl *ctl, const char *path);
-int mount_check_lasting(struct ctl *ctl, const char *path);
+[[nodiscard]] int mount_check_lasting(struct ctl *ctl, const char *path);
 
 #endif /* PAXOSCTL_MOUNTS_H */

@@ -186,7 +186,7 @@ static int resume_members(struct ctl *ctl, const struct stored *s, const struct 
 }
 
 /**
- * group_resume - like "group sync FILE keep", for a configuration whose age is known
+ * group_resume - add the group and the members that the kernel lacks, and change no voter
  * @ctl: the context
  * @s: the configuration
  *

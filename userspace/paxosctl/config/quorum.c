@@ -44,7 +44,7 @@ static int refuse_change(const struct census *c, uint32_t late, uint32_t node, b
 {
 	char force[PAXOS_NAME_MAX + 80] = "";
 
-	/* A demotion and "group sync" have no such option. */
+	/* A demotion has no such option. */
 	if (node && !votes)
 		snprintf(force, sizeof(force),
 			 "; \"paxosctl member del %s node %u force\" skips this check",

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The table of a group's settings, from which all commands and files read, print and compare them.
+ * The table of a group's settings, from which all commands and files read and print them.
  */
 #include <inttypes.h>
 #include <string.h>
@@ -22,7 +22,7 @@
  * @flags: NEEDED, OF_HOST, CHANGES
  * @min: lowest value
  * @max: highest value
- * @fallback: the module's default, two numbers for a range; 0 = none, or compare.c computes it
+ * @fallback: the module's default, two numbers for a range; 0 = none, or defaults.c computes it
  * @or: the keyword that may replace it
  */
 struct setting {
@@ -283,54 +283,4 @@ void settings_fill(struct group_spec *spec)
 		if (*s->fallback && !setting_number(s, spec))
 			memcpy((char *)spec + s->offset, s->fallback,
 			       sizeof(*s->fallback) * (s->type == ARG_RANGE ? 2 : 1));
-}
-
-/* The module knows the paths of journal and key only if it was told them. */
-static bool same_path(const char *want, const char *have)
-{
-	return !have || !strcmp(want ? : "", have);
-}
-
-static bool setting_is_same(const struct setting *s, const struct group_spec *want,
-			    const struct group_spec *have)
-{
-	const struct paxosnl_group *a = &want->group, *b = &have->group;
-
-	if (setting_number(s, want) != setting_number(s, have))
-		return false;
-	switch (s->type) {
-	case ARG_ADDRESS:
-		return !setting_number(s, want) ||
-		       address_equal(setting_address(s, want), setting_address(s, have));
-	case ARG_CHARS:
-		return !strcmp(want->path.dev, have->path.dev);
-	case ARG_PATH:
-		return same_path(a->journal_file, b->journal_file);
-	case ARG_KEY:
-		return same_path(a->key_file, b->key_file);
-	case ARG_RANGE:
-		return a->timeout_max == b->timeout_max;
-	case ARG_TRIM:
-		return a->trim_policy != PAXOS_TRIM_KEEP || a->keep == b->keep;
-	default:
-		return true;
-	}
-}
-
-/*
- * Returns the keyword of the first setting that differs, or NULL. With @fixed, only those count
- * that "group set" cannot change, and one whose value @want omits does not.
- */
-const char *settings_compare(const struct group_spec *want, const struct group_spec *have,
-			     bool fixed)
-{
-	const struct setting *s;
-	bool given;
-
-	for (s = settings; s < settings + SETTINGS; s++) {
-		given = s->type == ARG_FLAG || s->type == ARG_CONST || setting_number(s, want);
-		if ((!fixed || (given && !(s->flags & CHANGES))) && !setting_is_same(s, want, have))
-			return s->keyword;
-	}
-	return NULL;
 }

@@ -69,5 +69,6 @@ void stamp_renew(struct ctl *ctl, const struct stored *s)
 		return;
 	stamp = (struct device_stamp){ .known = true, .boot = group.boot };
 	memcpy(stamp.incarnation, group.incarnation, sizeof(stamp.incarnation));
-	stamp_write(s, &stamp);
+	if (stamp_write(s, &stamp))
+		fail("warning: a join may not recognize \"%s\" under a new name", s->spec.journal);
 }

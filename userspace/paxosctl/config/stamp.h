@@ -22,7 +22,7 @@ struct device_stamp {
 struct device_stamp stamp_read(const struct stored *s);
 
 /* The callers hold stored_lock(). */
-int stamp_write(const struct stored *s, const struct device_stamp *stamp);
+[[nodiscard]] int stamp_write(const struct stored *s, const struct device_stamp *stamp);
 void stamp_renew(struct ctl *ctl, const struct stored *s);
 
 #endif /* PAXOSCTL_STAMP_H */

@@ -29,6 +29,21 @@ static struct {
 	int error;	/* why the lock's file could not be made, or 0 */
 } held;
 
+/* The kernel and the files keep paths below this directory, so it must be absolute. */
+const char *stored_root(void)
+{
+	static char absolute[PATH_MAX];
+	const char *root = sandbox_root() ? : getenv("PAXOS_CONFIG_DIR");
+	char here[PATH_MAX / 2];
+
+	if (!root || !*root)
+		return "/etc/paxos";
+	if (*root == '/' || !getcwd(here, sizeof(here)))
+		return root;
+	snprintf(absolute, sizeof(absolute), "%s/%s", here, root);
+	return absolute;
+}
+
 /* With an empty @name and @suffix, this is the directory. A path that is too long becomes empty. */
 const char *stored_path(const char *name, const char *suffix, char path[PATH_MAX])
 {
@@ -59,7 +74,8 @@ bool stored_is_hidden(const char *name)
 	return lstat(stored_path(name, STORED_CONF, path), &status) && errno == EACCES;
 }
 
-static int sync_parent(const char *path)
+/* Flushes the directory that has @path. Returns 0 or a negative errno. */
+int stored_sync_parent(const char *path)
 {
 	char copy[PATH_MAX];
 	int fd, error;
@@ -79,7 +95,7 @@ static int make_directory(const char *path, mode_t mode)
 
 	if (!access(path, F_OK))
 		return EXIT_DONE;
-	error = mkdir(path, mode) && errno != EEXIST ? -errno : sync_parent(path);
+	error = mkdir(path, mode) && errno != EEXIST ? -errno : stored_sync_parent(path);
 	return error ? fail("cannot make \"%s\": %s", path, strerror(-error)) : EXIT_DONE;
 }
 
@@ -105,7 +121,8 @@ static int lock_file(const char *path)
 static int remove_keys(const char *name)
 {
 	return stored_unlink(name, STORED_STAMP) ? : stored_unlink(name, STORED_PLAINTEXT) ? :
-	       stored_unlink(name, STORED_OLD_KEY) ? : stored_unlink(name, STORED_KEY);
+	       stored_unlink(name, STORED_OPTIONS) ? : stored_unlink(name, STORED_OLD_KEY) ? :
+	       stored_unlink(name, STORED_KEY);
 }
 
 /* Finishes the work of a holder of the lock that was killed. */
@@ -258,7 +275,7 @@ static int replace_by(const char *path, int fd, const char *fresh, const void *b
 		error = -errno;
 	if (error)
 		unlink(fresh);
-	error = error ? : sync_parent(path);
+	error = error ? : stored_sync_parent(path);
 	return error ? fail("cannot write \"%s\": %s", path, strerror(-error)) : EXIT_DONE;
 }
 
@@ -329,8 +346,8 @@ int stored_set_aside(const char *name, const char *suffix)
 	do
 		snprintf(aside, sizeof(aside), STORED_KEY ".%u", ++n);
 	while (!lstat(stored_path(name, aside, to), &status));
-	error = errno != ENOENT || rename(stored_path(name, suffix, from), to) ? -errno :
-										 sync_parent(to);
+	error = errno != ENOENT || rename(stored_path(name, suffix, from), to) ?
+		-errno : stored_sync_parent(to);
 	if (error)
 		return fail("cannot make \"%s\": %s", to, strerror(-error));
 	fail("warning: \"%s\" may be the last copy of a key, and is kept as \"%s\"", from, to);
@@ -346,7 +363,8 @@ int stored_spare_key(const char *name, const uint8_t key[PAXOS_KEY_LEN])
 int stored_unlink(const char *name, const char *suffix)
 {
 	char path[PATH_MAX];
-	const int error = unlink(stored_path(name, suffix, path)) ? -errno : sync_parent(path);
+	const int error = unlink(stored_path(name, suffix, path)) ? -errno :
+								    stored_sync_parent(path);
 
 	if (!error || error == -ENOENT || (error == -EROFS && !stored_has(name, suffix)))
 		return EXIT_DONE;
@@ -447,7 +465,7 @@ int stored_remove(const char *name)
 	if (lock < 0)
 		return EXIT_USAGE;
 	error = rename(stored_path(name, STORED_CONF, conf), stored_path(name, REMOVED, removed)) ?
-		-errno : sync_parent(conf);
+		-errno : stored_sync_parent(conf);
 	if (error && error != -ENOENT)
 		rc = fail("cannot delete \"%s\": %s", conf, strerror(-error));
 	else

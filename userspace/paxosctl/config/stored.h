@@ -8,7 +8,6 @@
 #define PAXOSCTL_STORED_H
 
 #include "config.h"
-#include "util/config_root.h"
 
 #define STORED_CONF	".conf"
 #define STORED_LEAVING	".leaving"	/* the configuration, during "cluster leave" */
@@ -17,6 +16,7 @@
 #define STORED_FORMER	".former"	/* the removed hosts, see cluster/former.c */
 /* Empty; the node has opted out of encryption. Release 0.8 would drop a comment in STORED_CONF. */
 #define STORED_PLAINTEXT ".plaintext"
+#define STORED_OPTIONS	".options"	/* see service/options.c */
 #define STORED_STAMP	".device"	/* see stamp.h */
 #define STORED_KEY	".key"
 #define STORED_OLD_KEY	".key.old"
@@ -30,7 +30,7 @@
  * @membership: the membership in force when @member was read, see &paxosnl_group.membership
  * @pending: the change that was pending then, 0 = none
  * @timeout: for each member from a file, the longest time in ms that its change may take
- * @next: the next group of a file for "group sync"
+ * @next: the next group of a file of the unit paxos@
  */
 struct stored {
 	struct group_spec spec;
@@ -50,33 +50,35 @@ int stored_choose_node(struct stored *s, uint32_t node, const char *journal);
 int stored_parse(const char *path, struct stored *s);
 void stored_print(FILE *file, const struct stored *s);
 int stored_read_shared(const char *path, struct stored *s);
-int stored_print_shared(FILE *file, const struct stored *s);
+[[nodiscard]] int stored_print_shared(FILE *file, const struct stored *s);
 int stored_read_list(const char *path, struct stored **list, const char *effect);
-struct stored *stored_find(struct stored *list, const char *name);
 void stored_free_list(struct stored *list);
 
 /* stored.c */
 
+const char *stored_root(void);
 const char *stored_path(const char *name, const char *suffix, char path[PATH_MAX]);
 bool stored_has(const char *name, const char *suffix);
 bool stored_exists(const char *name);
 bool stored_is_hidden(const char *name);
+[[nodiscard]] int stored_sync_parent(const char *path);
 int stored_lock(const char *name);
 int stored_lock_to_read(const char *name);
 bool stored_is_locked(const char *name);
 void stored_unlock(int lock);
-int stored_replace_file(const char *path, const void *bytes, size_t length);
+[[nodiscard]] int stored_replace_file(const char *path, const void *bytes, size_t length);
 int stored_write_file(const char *name, const char *suffix, const void *bytes, size_t length);
 bool stored_key_equals(const char *name, const uint8_t key[PAXOS_KEY_LEN]);
-int stored_write_key(const char *name, const char *suffix, const uint8_t key[PAXOS_KEY_LEN]);
-int stored_set_aside(const char *name, const char *suffix);
-int stored_spare_key(const char *name, const uint8_t key[PAXOS_KEY_LEN]);
-int stored_unlink(const char *name, const char *suffix);
+[[nodiscard]] int stored_write_key(const char *name, const char *suffix,
+				   const uint8_t key[PAXOS_KEY_LEN]);
+[[nodiscard]] int stored_set_aside(const char *name, const char *suffix);
+[[nodiscard]] int stored_spare_key(const char *name, const uint8_t key[PAXOS_KEY_LEN]);
+[[nodiscard]] int stored_unlink(const char *name, const char *suffix);
 int stored_read_keyless(const char *name, struct stored *s);
 int stored_read_key(struct stored *s);
 int stored_read(const char *name, struct stored *s);
-int stored_write(const struct stored *s);
-int stored_remove(const char *name);
+[[nodiscard]] int stored_write(const struct stored *s);
+[[nodiscard]] int stored_remove(const char *name);
 
 /* readable.c */
 
@@ -86,24 +88,26 @@ int stored_check_for_0_2(const char *name, const char *suffix, const void *bytes
 
 int stored_observe(struct paxosnl *nl, const char *name, struct stored *s);
 int stored_from_kernel(struct ctl *ctl, const char *name, struct stored *s);
-int stored_start(struct ctl *ctl, const char *name);
-int stored_update(struct ctl *ctl, const char *name);
+[[nodiscard]] int stored_start(struct ctl *ctl, const char *name);
+[[nodiscard]] int stored_update(struct ctl *ctl, const char *name);
 int stored_runs(struct ctl *ctl, const char *name, struct stored *s, bool *runs);
-int stored_note(struct ctl *ctl, const char *name);
-int stored_adopt(struct ctl *ctl, const char *name);
+[[nodiscard]] int stored_note(struct ctl *ctl, const char *name);
+[[nodiscard]] int stored_adopt(struct ctl *ctl, const char *name);
 
 /* stranded.c */
 
-int stranded_start(struct ctl *ctl, const char *name, const struct paxosnl_address *local,
-		   const struct paxosnl_path *path);
-int stranded_set_member(struct ctl *ctl, const struct paxosnl_member *member, bool *done);
+[[nodiscard]] int stranded_start(struct ctl *ctl, const char *name,
+				 const struct paxosnl_address *local,
+				 const struct paxosnl_path *path);
+[[nodiscard]] int stranded_set_member(struct ctl *ctl, const struct paxosnl_member *member,
+				      bool *done);
 
 /* key.c */
 
 bool stored_names_key(const char *name, const char *path);
-int stored_push_key(struct ctl *ctl, const struct stored *s);
-int stored_settle_key(struct ctl *ctl, const struct stored *s);
-int stored_change_key(struct ctl *ctl, const struct paxosnl_group *change,
-		      const struct paxosnl_path *path);
+[[nodiscard]] int stored_push_key(struct ctl *ctl, const struct stored *s);
+[[nodiscard]] int stored_settle_key(struct ctl *ctl, const struct stored *s);
+[[nodiscard]] int stored_change_key(struct ctl *ctl, const struct paxosnl_group *change,
+				    const struct paxosnl_path *path);
 
 #endif /* PAXOSCTL_STORED_H */

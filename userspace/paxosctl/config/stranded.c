@@ -36,7 +36,8 @@ static int start_at(struct ctl *ctl, struct stored *s, const struct paxosnl_addr
 		return rc;
 	s->spec.group.local = old_local;
 	s->spec.path = old_path;
-	stored_write(s);
+	if (stored_write(s))
+		fail("the stored configuration of \"%s\" may have the new address", s->spec.name);
 	return rc;
 }
 

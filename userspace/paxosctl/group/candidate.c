@@ -290,7 +290,7 @@ int leader_run(struct ctl *ctl, int argc, char **argv)
 	struct rlimit limit;
 	const char *group;
 
-	/* The unit sets only this limit, because systemd ends a unit whose priority is denied. */
+	/* A unit should set only this limit, because systemd ends one whose priority is denied. */
 	if (sched_getscheduler(0) == SCHED_OTHER && !getrlimit(RLIMIT_RTPRIO, &limit) &&
 	    limit.rlim_cur >= REAL_TIME_PRIORITY && !candidate_take_real_time())
 		note(ctl, "real-time priority is denied, so this node may lose the lead on a busy host");

@@ -111,8 +111,8 @@ int group_change(struct ctl *ctl, const struct paxosnl_group *group,
 	if (!rc)
 		rc = (group->key ? stored_change_key : group_request)(ctl, group, &rest);
 	/* The stored configuration has a log size that the node has refused. */
-	if (rc && lock >= 0)
-		stored_update(ctl, group->name);
+	if (rc && lock >= 0 && stored_update(ctl, group->name))
+		fail("the next start of \"%s\" may use the new log size", group->name);
 	stored_unlock(lock);
 	if (!rc && group->log_size < before)
 		note(ctl, "the log of \"%s\" has shrunk from %.6g to %.6g MiB", group->name,
@@ -356,10 +356,6 @@ static const struct command commands[] = {
 	{ "clear", group_clear,
 	  "clear NAME\n"
 	  "       Clear the faults log-diverged and equivocation here. No data is deleted." },
-	{ "sync", group_sync,
-	  "sync FILE [ keep ]\n"
-	  "       Add or change groups so that they match FILE. \"group show batch\" prints such a file.\n"
-	  "       keep: only add missing groups and members. Do not change voters or settings." },
 	{ "stop", group_stop,
 	  "stop NAME [ force ]\n"
 	  "       If the group has a journal, delete the group. Wait until the journal\n"

@@ -43,12 +43,9 @@ int group_enlarge(struct ctl *ctl, int argc, char **argv);
 
 int group_init(struct ctl *ctl, int argc, char **argv);
 
-/* sync.c */
+/* scrub.c */
 
 int group_scrub(struct ctl *ctl, int argc, char **argv);
-int group_sync(struct ctl *ctl, int argc, char **argv);
-int group_sync_compare(struct paxosnl *nl, const char *name, const char *path,
-		       char differs[DIFFERS_MAX]);
 
 /* member.c */
 

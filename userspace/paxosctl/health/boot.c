@@ -85,8 +85,7 @@ void check_service(struct health *h)
 			    h->stored ? "no helper runs" : "start \"paxosctl snapshot run\"");
 	if (h->stored && kv_unit_state(h->name) == UNIT_DOWN)
 		found_fault(h, IS_KV_DOWN, 0, "the server paxos-kv is enabled, but does not run");
-	if ((serves && report_has_no_real_time(h->name)) ||
-	    (!h->stored && leader_unit_lacks_real_time(h->name)))
+	if (serves && report_has_no_real_time(h->name))
 		found_warning(h, IS_NO_REAL_TIME, 0,
 			      "the candidate has no real-time priority, so this node may lose the lead on a busy host");
 	if (!serves)
@@ -160,7 +159,7 @@ static void check_unstored(struct health *h)
 	struct paxosnl_group group;
 
 	if (!paxosnl_group_get(h->st.nl, h->name, &group) &&
-	    stored_names_key(h->name, group.key_file) && !service_leaves_alone(h->name))
+	    stored_names_key(h->name, group.key_file))
 		found_warning(h, IS_NOT_STORED, 0,
 			      "the next boot does not start the group, because its stored file is gone");
 }
@@ -192,17 +191,25 @@ static bool module_was_installed(const struct health *h)
 	return *h->module->file || !access(DKMS_DIR, F_OK) || report_had_module();
 }
 
+static bool found_not_migrated(struct health *h)
+{
+	if (!unit_is_enabled(OLD_TEMPLATES, h->name))
+		return false;
+	found_fault(h, IS_NOT_MIGRATED, 0,
+		    "the group is left to units of release 0.8, which no boot can start");
+	return true;
+}
+
 void check_boot(struct health *h)
 {
 	const pid_t service = service_pid();
 
+	found_not_migrated(h);
 	if (h->hidden || (h->stored && stored_is_hidden(h->name)))
 		return check_verdict(h);
 	check_key_mode(h);
 	if (!h->stored)
 		return check_unstored(h);
-	if (service_leaves_alone(h->name))
-		return;
 	check_files(h);
 	if (*h->module->lacks && module_was_installed(h))
 		found_fault(h, IS_NO_MODULE, 0, "the next boot finds no module for the kernel %s",
@@ -221,7 +228,7 @@ bool group_appears(struct health *h)
 	struct trouble_report r;
 	struct opening o;
 
-	if (service_leaves_alone(h->name) || (!geteuid() && !service_pid()))
+	if (!geteuid() && !service_pid())
 		return false;
 	while (!report_is_stopped(h->name) && now_ms() < end &&
 	       (!report_read_trouble(h->name, TROUBLE_START, &r) || r.ended)) {
@@ -264,15 +271,13 @@ static bool found_disk_hangs(struct health *h)
 	return true;
 }
 
-/* The group is stored, and the kernel does not have it. */
+/* The group ought to run, and the kernel does not have it. */
 void check_not_running(struct health *h)
 {
 	struct trouble_report r;
 
-	if (service_leaves_alone(h->name))
-		return found_fault(h, IS_NOT_STARTED, 0,
-				   "the group is left to its own unit: see \"systemctl status paxos@%s\"",
-				   h->name);
+	if (!h->stored && found_not_migrated(h))
+		return;
 	if (!geteuid() && !service_pid())
 		return found_fault(h, IS_NO_SERVICE, 0,
 				   "the group has not started, because the service does not run");

@@ -244,8 +244,10 @@ int health_list(struct ctl *ctl, json_t *names)
 	json_decref(running);
 	if (error)
 		return fail_kernel(ctl->nl, "group health");
-	if (stored_are_for_here(ctl))
+	if (stored_are_for_here(ctl)) {
+		old_units_each(name_stored, names);
 		unlisted = stored_each(name_stored, names);
+	}
 	if (unlisted == -EACCES)
 		report_each_verdict(name_checked, names);
 	else if (unlisted)
@@ -295,10 +297,11 @@ bool health_expects(struct ctl *ctl, const char *name)
 /* Scripts wait for this command after a start, so it fails for a stopped group. */
 static int health_one(struct ctl *ctl, const char *name, const struct versions *module)
 {
+	const bool listed = health_expects(ctl, name) || unit_is_enabled(OLD_TEMPLATES, name);
 	struct health *h;
 	int rc, error;
 
-	h = health_check(ctl, name, module, health_expects(ctl, name), false, &error);
+	h = health_check(ctl, name, module, listed, false, &error);
 	if (!h)
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	h->finding->fault |= h->count && h->finding->kind == IS_STOPPED;

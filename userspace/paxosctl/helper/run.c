@@ -28,11 +28,6 @@
 /* All times are in ms. */
 #define LOCK_PATIENCE	2000	/* wait for the lock that only one helper can hold */
 #define SAVE_PATIENCE	30000	/* wait for the lock of an application that saves */
-/*
- * Lowest value for "idle". For one second after a client has used its session, the client assumes
- * that the session has not expired. So "idle" must be longer than that.
- */
-#define IDLE_MIN	2000
 #define IDLE_DEFAULT	600000
 
 #define DIRECTORY_GONE	(-1)	/* not an exit code */
@@ -98,7 +93,6 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 				return fail("the process that serves the members has ended");
 			helper_expire(h);
 			helper_scrub(h);
-			marker_update(&h->st);
 			round_at = now_ms() + ROUND;
 		}
 		if (g->has_identity)
@@ -157,17 +151,14 @@ static int helper_answer_only(struct helper *h)
  *
  * Return: an exit code, after a signal or when the group is deleted.
  */
-int helper_run(struct ctl *ctl, int argc, char **argv)
+int helper_serve(struct ctl *ctl, const char *name, const struct helper_options *options)
 {
-	struct helper h = { .ctl = ctl, .idle = IDLE_DEFAULT, .troubles = UINT_MAX };
-	struct arg args[] = {
-		{ "idle", ARG_MS, &h.idle, false, IDLE_MIN, UINT32_MAX },
-		{ "share", ARG_U32, &h.share, false, 1, 100 },
+	struct helper h = {
+		.ctl = ctl, .idle = options->idle ? : IDLE_DEFAULT, .share = options->share,
+		.troubles = UINT_MAX,
 	};
-	int rc, lock, listener;
-	const char *name;
+	int rc = ctl_open(ctl), lock, listener;
 
-	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args));
 	if (rc)
 		return rc;
 	lock = store_init(&h.st, ctl->nl, name) ? : helper_lock(&h.st);
@@ -198,6 +189,19 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	helper_release(&h);
 	close(lock);
 	return rc;
+}
+
+int helper_run(struct ctl *ctl, int argc, char **argv)
+{
+	struct helper_options options = { .idle = 0 };
+	struct arg args[] = {
+		{ "idle", ARG_MS, &options.idle, false, HELPER_IDLE_MIN, UINT32_MAX },
+		{ "share", ARG_U32, &options.share, false, 1, 100 },
+	};
+	const char *name;
+
+	return ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args)) ? :
+	       helper_serve(ctl, name, &options);
 }
 
 /* Returns 1 if a helper runs for the node, 0 if none does, or a negative errno. */

@@ -6,13 +6,23 @@
 #include "peer/transfer.h"
 #include "policy/rebuild.h"
 
+/*
+ * Lowest value for "idle", in ms. For one second after a client has used its session, the client
+ * assumes that the session has not expired. So "idle" must be longer than that.
+ */
+#define HELPER_IDLE_MIN	2000
+
+/* The arguments of "snapshot run"; 0 = the default. */
+struct helper_options {
+	uint32_t idle;
+	uint32_t share;
+};
+
+int helper_serve(struct ctl *ctl, const char *name, const struct helper_options *options);
 int helper_run(struct ctl *ctl, int argc, char **argv);
 int helper_probe(const struct store *st);
 bool helper_is_missing(struct ctl *ctl, const char *name);
 const char *helper_why(const struct rebuild_status *status);
-
-void marker_update(const struct store *st);
-bool marker_exists(const char *name, uint32_t node);
 
 int answer_member(struct transfer *t, struct store *st, const struct transfer_hello *hello);
 void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s);

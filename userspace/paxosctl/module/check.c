@@ -53,55 +53,37 @@ static void check_module(struct reload *r)
 		obstacle(r, "modprobe refuses the installed module, see /etc/modprobe.d: %s", said);
 }
 
-/* Returns false if the group is not the service's. */
-static bool check_service(struct reload *r, struct local *g)
+static void check_service(struct reload *r, struct local *g)
 {
 	struct stored s;
-	bool stored = false;
+	bool stored;
 
-	if (!host_enter(r, g) || service_leaves_alone(g->name))
-		return false;
-	if (stored_runs(&r->ctl, g->name, &s, &stored))
-		return obstacle(r, "%s would not start again from its stored files", g->label);
-	if (!stored)
-		return false;
+	if (!host_enter(r, g)) {
+		obstacle(r, "cannot reach %s", g->label);
+		return;
+	}
+	if (stored_runs(&r->ctl, g->name, &s, &stored)) {
+		obstacle(r, "%s would not start again from its stored files", g->label);
+		return;
+	}
+	if (!stored) {
+		obstacle(r, "%s would not start again, because it is not stored: run \"paxosctl service add %s\" and start paxosd, or stop the group and later start it by hand",
+			 g->label, g->name);
+		return;
+	}
 	g->service = services_find(r);
 	if (!g->service)
 		obstacle(r, "%s would not start again, because the service does not run: start paxosd",
 			 g->label);
 	else if (stored_update(&r->ctl, g->name))
 		obstacle(r, "%s would not start as it runs, because it cannot be stored", g->label);
-	return true;
-}
-
-static void check_units(struct reload *r, struct local *g, bool active)
-{
-	char path[sizeof(g->name) + 32], differs[DIFFERS_MAX];
-
-	snprintf(path, sizeof(path), "/etc/paxos/%s.conf", g->name);
-	if (!active) {
-		obstacle(r, "%s would not start again, because paxos@%s %s: run \"paxosctl service add %s\" and start paxosd, or save \"paxosctl group show %s batch\" as %s and start the unit, or stop the group and later start it by hand",
-			 g->label, g->name, g->unit[UNIT_GROUP].active ?
-			 "has another NetworkNamespacePath" : "is not active", g->name, g->name,
-			 path);
-		return;
-	}
-	if (!host_enter(r, g))
-		obstacle(r, "cannot reach %s", g->label);
-	else if (group_sync_compare(r->ctl.nl, g->name, path, differs))
-		obstacle(r, "%s would not start again: correct %s", g->label, path);
-	else if (*differs)
-		obstacle(r, "%s would not start as it runs, because \"%s\" differs in %s: save \"paxosctl group show %s batch\" there",
-			 g->label, differs, path, g->name);
 }
 
 static void check_restart(struct reload *r, struct local *g)
 {
 	const char *journal = g->group.journal_file;
-	const bool active = units_read(g);
 
-	if (active || !check_service(r, g))
-		check_units(r, g, active);
+	check_service(r, g);
 	if (journal && access(journal, F_OK))
 		obstacle(r, "%s would not find its journal \"%s\": %s", g->label, journal,
 			 strerror(errno));
@@ -116,18 +98,6 @@ static void check_scrub(struct reload *r, const struct local *g)
 	if (nl && !paxosnl_group_get(nl, g->name, &group) && nl->journal.waited >= READ_HANGS_MS)
 		obstacle(r, "%s would not start again, because a read of its journal hangs: check the disk",
 			 g->label);
-}
-
-/* A reload that was killed leaves such units, and this one must not report success over them. */
-static void check_unit(struct reload *r, const char *name)
-{
-	const struct local *g;
-
-	for (g = r->groups; g; g = g->next)
-		if (!strcmp(g->name, name))
-			return;
-	obstacle(r, "paxos@%s is active, but its group does not run: run \"systemctl restart paxos@%s\", or stop the unit",
-		 name, name);
 }
 
 static bool holds_channel(const char *pid)
@@ -164,14 +134,13 @@ static pid_t parent_of(pid_t pid)
 	return parent;
 }
 
-/* Helpers and candidates hold channels, but the reload stops them anyway. */
-static bool is_unit(const struct reload *r, pid_t pid)
+/* The jobs of a service hold channels, but end when their group is deleted. */
+static bool is_job(const struct reload *r, pid_t pid)
 {
 	const struct local *g;
 
 	for (g = r->groups; g; g = g->next)
-		if (g->unit[UNIT_CANDIDATE].pid == pid || g->unit[UNIT_HELPER].pid == pid ||
-		    (g->service && g->service == parent_of(pid)))
+		if (g->service && g->service == parent_of(pid))
 			return true;
 	return false;
 }
@@ -205,7 +174,7 @@ void check_channels(struct reload *r)
 
 	while (dir && (entry = readdir(dir)))
 		if (number_parse(entry->d_name, 1, INT_MAX, &pid) &&
-		    holds_channel(entry->d_name) && !is_unit(r, (pid_t)pid))
+		    holds_channel(entry->d_name) && !is_job(r, (pid_t)pid))
 			report_channel(r, entry->d_name);
 	if (dir)
 		closedir(dir);
@@ -333,7 +302,6 @@ void check_all(struct reload *r)
 		check_restart(r, g);
 		check_scrub(r, g);
 	}
-	units_each_active(r, check_unit);
 	check_quorums(r);
 	check_channels(r);
 }

@@ -2,9 +2,8 @@
 /*
  * paxosctl module reload: replace the loaded module by the installed one, and restart the groups.
  *
- * The command deletes each group itself, and later restarts its unit paxos@NAME. If it stopped that
- * unit, systemd would also stop the applications that depend on it, and would not start them again.
- * The service keeps running too, unless it is outdated. It ends the jobs of a deleted group.
+ * The command deletes each group itself. The service keeps running, unless it is outdated, so the
+ * applications that depend on its unit do too. It ends the jobs of a deleted group.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -50,22 +49,11 @@ static bool reload_hand_over(struct reload *r, struct local *g)
 		if (now_ms() < end)
 			continue;
 		fail("no other node has taken the lead of %s%s", g->label, r->force ? "" :
-		     ": start paxosd or paxos-leader@ on another voter, or add \"force\" to let it pause");
+		     ": start paxosd on another voter, or add \"force\" to let it pause");
 		return r->force;
 	}
 	note(&r->ctl, "%s: node %u has taken the lead", g->label, leader_of(&r->ctl, g->name));
 	return true;
-}
-
-static bool is_program(const struct local *g, enum unit_kind kind)
-{
-	(void)g;
-	return kind != UNIT_GROUP;
-}
-
-static bool is_deleted(const struct local *g, enum unit_kind kind)
-{
-	return kind == UNIT_GROUP && g->deleted;
 }
 
 static bool reload_delete(struct reload *r, struct local *g)
@@ -73,7 +61,7 @@ static bool reload_delete(struct reload *r, struct local *g)
 	struct paxosnl_group group;
 	int rc;
 
-	/* Stopping the units and the other groups takes time, in which a voter may have gone. */
+	/* Stopping the other groups takes time, in which a voter may have gone. */
 	check_quorum(r, g, now_ms());
 	if (r->obstacles || !host_pause(r, 0))
 		return false;
@@ -114,8 +102,6 @@ static bool reload_stop(struct reload *r)
 {
 	struct local *g;
 
-	if (!units_run(r, "stop", true, is_program))
-		return false;
 	for (g = r->groups; g; g = g->next)
 		if (!reload_delete(r, g))
 			return false;
@@ -163,7 +149,7 @@ static const char *reload_awaits(struct reload *r, struct local *g)
 
 	if (!nl || paxosnl_member_dump(nl, g->name, ahead_member, &ahead) ||
 	    paxosnl_group_get(nl, g->name, &group))
-		return "its unit has not added it, see \"systemctl status\"";
+		return "the service has not added it, see \"journalctl -u paxosd\"";
 	if (group.state == PAXOS_STATE_READING)
 		return "it reads its journal";
 	if (before != PAXOS_STATE_VOTING && before != PAXOS_STATE_LEARNING)
@@ -204,14 +190,6 @@ static bool reload_wait(struct reload *r, uint32_t timeout)
 	return back;
 }
 
-static bool reload_start(struct reload *r, bool unloaded)
-{
-	bool groups = units_run(r, "restart", false, is_deleted);
-
-	groups &= services_start(r, unloaded);
-	return units_run(r, "start", false, is_program) && groups;
-}
-
 static int reload_replace(struct reload *r, uint32_t timeout)
 {
 	const bool unloaded = reload_stop(r);
@@ -221,12 +199,11 @@ static int reload_replace(struct reload *r, uint32_t timeout)
 	if (r->interrupted)
 		fail("interrupted, starting the groups again");
 	if (unloaded && !reload_load()) {
-		reload_start(r, unloaded);
-		return fail("no module is loaded, so this host runs no group: the units keep trying until a module loads");
+		if (!services_start(r, unloaded))
+			fail("run \"paxosctl service reload\" when a module is loaded");
+		return fail("no module is loaded, so this host runs no group: the service keeps trying until a module loads");
 	}
-	/* The last step waits for systemd, so that the units are active when the command ends. */
-	back = reload_start(r, unloaded) && reload_wait(r, timeout) &&
-	       units_run(r, "start", true, is_program);
+	back = services_start(r, unloaded) && reload_wait(r, timeout);
 	if (back && unloaded)
 		return EXIT_DONE;
 	versions_read(&now, "");

@@ -12,25 +12,6 @@
 
 #define POLL_MS	50
 
-enum unit_kind {
-	UNIT_GROUP,
-	UNIT_CANDIDATE,
-	UNIT_HELPER,
-	UNIT_KINDS,
-};
-
-/**
- * struct unit - a systemd unit of a group
- * @name: its name
- * @active: it runs; for a candidate or a helper also: it is about to be restarted
- * @pid: its main process, 0 = none
- */
-struct unit {
-	char name[PAXOS_NAME_MAX + 32];
-	bool active;
-	pid_t pid;
-};
-
 /**
  * struct local - a group of this host
  * @next: the next group; those of one network namespace follow each other
@@ -38,8 +19,7 @@ struct unit {
  * @label: its name and namespace, for messages
  * @netns: descriptor of its namespace, which it shares with the other groups there
  * @group: the group before the reload, with copies of the texts
- * @unit: its units
- * @service: the service that starts it again, 0 = its units do
+ * @service: the service that starts it again, 0 = none
  * @led: it had a leader before the reload
  * @quorum: the other hosts had a quorum at the last check
  * @loses_votes: it was a volatile voter at the last check
@@ -54,7 +34,6 @@ struct local {
 	char label[PAXOS_NAME_MAX + NAME_MAX + 48];
 	int netns;
 	struct paxosnl_group group;
-	struct unit unit[UNIT_KINDS];
 	pid_t service;
 	bool led;
 	bool quorum;
@@ -99,17 +78,10 @@ struct paxosnl *host_enter(struct reload *r, const struct local *g);
 void host_leave(struct reload *r);
 bool host_pause(struct reload *r, unsigned int ms);
 
-/* unit.c */
-
-bool units_read(struct local *g);
-void units_each_active(struct reload *r, void (*visit)(struct reload *r, const char *group));
-bool units_run(const struct reload *r, const char *verb, bool wait,
-	       bool (*selects)(const struct local *g, enum unit_kind kind));
-
 /* service.c */
 
 pid_t services_find(struct reload *r);
-bool services_start(struct reload *r, bool unloaded);
+[[nodiscard]] bool services_start(struct reload *r, bool unloaded);
 
 /* check.c */
 

@@ -18,24 +18,43 @@
 #include "util/confine.h"
 #include "util/resident.h"
 
+/* The service would restart a job that ends. */
+static int job_idle(void)
+{
+	const int rc = confine_capabilities(0);
+
+	stop_on_signals();
+	while (!rc && !stop_asked())
+		stop_wait(-1, INT_MAX);
+	return rc;
+}
+
 static int job_candidate(struct ctl *ctl, const char *name, const struct service_options *options)
 {
+	struct group_options o = {
+		.priority = options->priority, .no_placement = options->no_placement,
+	};
+
+	if (group_options_read(name, &o))
+		return EXIT_USAGE;
+	if (o.no_election)
+		return job_idle();
 	report_no_real_time(name, !candidate_take_real_time());
 	resident_avoid_oom_killer();
 	return confine_capabilities(CAP(NET_ADMIN) | CAP(IPC_LOCK)) ? :
-	       candidate_elect(ctl, name, options->priority, !options->no_placement, false);
+	       candidate_elect(ctl, name, o.priority, !o.no_placement, false);
 }
 
 static int job_helper(struct ctl *ctl, const char *name)
 {
-	char *word = (char *)name;
+	struct group_options o = { .priority = 0 };
 
 	status_set_service(getppid());
 	/* A group that was added by hand runs without that disk. */
-	if (disks_require(store_root()))
+	if (disks_require(store_root()) || group_options_read(name, &o))
 		return EXIT_USAGE;
 	return confine_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE) | CAP(NET_BIND_SERVICE)) ? :
-	       confine_begin() ? : helper_run(ctl, 1, &word);
+	       confine_begin() ? : helper_serve(ctl, name, &o.helper);
 }
 
 static int job_access(const char *name)
@@ -61,7 +80,7 @@ static int job_start(struct ctl *ctl, const char *name)
 		return rc;
 	/* The group starts without the order, too. JOB_SAVE tries again, and reports an error. */
 	fail_quietly(true);
-	disks_order(name);
+	(void)disks_order(name);
 	fail_quietly(false);
 	rc = stored_start(ctl, name);
 	/* Leave a failed journal to the operator, who must be able to stop the group for good. */

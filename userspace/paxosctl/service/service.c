@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "metrics/metrics.h"
-#include "service.h"
+#include "migrate.h"
 #include "socket.h"
 
 struct show {
@@ -40,7 +40,6 @@ static void show_group(const char *name, void *data)
 	print_bool(p, "damaged", "(DAMAGED: it would not start)", damaged);
 	print_bool(p, "key-changes", "(the key is being changed)",
 		   stored_has(name, STORED_OLD_KEY));
-	print_bool(p, "left-alone", "(left to the unit paxos@)", service_leaves_alone(name));
 	print_bool(p, "transfer", "(writers may transfer leadership)", allowed_transfer(name));
 	if (!rc)
 		allowed_print(p, &allowed);
@@ -103,9 +102,6 @@ static int service_add(struct ctl *ctl, int argc, char **argv)
 	const char *name;
 	const int rc = ctl_begin(ctl, argc, argv, &name, NULL, 0) ? : stored_adopt(ctl, name);
 
-	if (!rc && service_leaves_alone(name))
-		note(ctl, "the service takes over after \"systemctl disable --now paxos@%s paxos-leader@%s\"",
-		     name, name);
 	if (!rc && !service_pid())
 		note(ctl, "the service does not run, try \"systemctl enable --now paxosd\"");
 	return rc;
@@ -147,6 +143,10 @@ static const struct command commands[] = {
 	{ "add", service_add,
 	  "add GROUP\n"
 	  "       Store the configuration and the key of a running group." },
+	{ "migrate", service_migrate,
+	  "migrate [ FILE ]\n"
+	  "       Give the groups of the enabled units paxos@ of release 0.8 to the service.\n"
+	  "       FILE: only store the groups of this file, such as /etc/paxos/GROUP.conf." },
 	{ "del", service_del,
 	  "del GROUP\n"
 	  "       Delete the stored configuration, and revoke the permissions of \"service allow\".\n"

@@ -4,6 +4,7 @@
 #define PAXOSCTL_SERVICE_H
 
 #include "config/host.h"
+#include "helper/run.h"
 #include "util/report.h"
 
 enum job {
@@ -48,20 +49,18 @@ struct disks {
 void disks_watch(struct disks *d);
 bool disks_have_changed(const struct disks *d);
 void disks_close(const struct disks *d);
-int disks_require(const char *path);
-int disks_probe(const char *name);
-int disks_order(const char *name);
+[[nodiscard]] int disks_require(const char *path);
+[[nodiscard]] int disks_probe(const char *name);
+[[nodiscard]] int disks_order(const char *name);
 
 /* files.c */
 
 /**
- * struct files - a watch on the stored groups and on the older units
+ * struct files - a watch on the stored groups
  * @fd: readable after a change, -1 = none
- * @stored: inotify's number for the directory of the stored groups
  */
 struct files {
 	int fd;
-	int stored;
 };
 
 bool files_watch(struct files *f);
@@ -72,6 +71,26 @@ void files_close(struct files *f);
 
 enum trouble job_trouble(enum job job);
 int job_run(struct ctl *ctl, enum job job, const char *name, const struct service_options *options);
+
+/* options.c */
+
+/**
+ * struct group_options - the options for the processes of one group
+ * @priority: priority of its candidate, 0 = that of the service
+ * @no_placement: as in &struct service_options
+ * @no_election: no candidate runs, so this node does not lead
+ * @helper: the options of its snapshot process
+ */
+struct group_options {
+	uint32_t priority;
+	bool no_placement;
+	bool no_election;
+	struct helper_options helper;
+};
+
+[[nodiscard]] int group_options_parse(void *options, int argc, char **argv);
+[[nodiscard]] int group_options_read(const char *name, struct group_options *o);
+[[nodiscard]] int group_options_write(const char *name, const struct group_options *o);
 
 /* supervise.c */
 

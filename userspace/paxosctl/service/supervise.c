@@ -80,14 +80,12 @@ struct task {
  * @state: its enum paxos_state, if it runs
  * @stored: it has a stored configuration
  * @was_stored: it had one at the previous look
- * @old: what the older units run of it
  * @wants_start: JOB_START is due, and nothing may be saved until that has added all members
  * @wants_check: a member waits for a new run of JOB_HEALTH
  * @tried: JOB_START has ended once
  * @stopped: JOB_STOP has begun
  * @left: it is reported as stopped by the operator
  * @reported_stored: @stored, as its reports have it
- * @reported_old: likewise @old
  * @saving: digest of the configuration and its file when the last JOB_SAVE began
  * @saved: that job has succeeded
  */
@@ -101,14 +99,12 @@ struct served {
 	uint32_t state;
 	bool stored;
 	bool was_stored;
-	unsigned int old;
 	bool wants_start;
 	bool wants_check;
 	bool tried;
 	bool stopped;
 	bool left;
 	bool reported_stored;
-	unsigned int reported_old;
 	uint8_t saving[crypto_generichash_BYTES];
 	bool saved;
 };
@@ -365,8 +361,12 @@ static struct served *served_find(struct service *s, const char *name)
 
 static int look_running(const struct paxosnl_group *group, void *data)
 {
-	struct served *g = served_find(data, group->name);
+	struct served *g;
 
+	/* A name with a dot in front marks a group that the service must leave alone. */
+	if (*group->name == '.' && !stored_exists(group->name))
+		return 0;
+	g = served_find(data, group->name);
 	if (!g)
 		return -ENOMEM;
 	/* A command may have mended what kept the group from starting, and has started it. */
@@ -426,7 +426,6 @@ static bool served_is_new(struct service *s, const struct served *g)
 static void service_look(struct service *s)
 {
 	const bool watched = files_watch(&s->files);
-	json_t *units = old_units_read();
 	char path[PATH_MAX];
 	struct served *g;
 	int error;
@@ -455,7 +454,6 @@ static void service_look(struct service *s)
 	for (g = s->groups; g; g = g->next) {
 		if (error)
 			g->stored = g->was_stored;
-		g->old = old_units_of(units, g->name, g->stored);
 		if (g->stored && (s->restarts || served_is_new(s, g))) {
 			g->wants_start = true;
 			task_hurry(&g->task[TASK_KEEPER]);
@@ -464,7 +462,6 @@ static void service_look(struct service *s)
 		g->ran = g->runs;
 	}
 	s->restarts = false;
-	json_decref(units);
 }
 
 /*
@@ -535,7 +532,7 @@ static void served_keep(struct service *s, struct served *g)
 		task_end(keeper);
 	if (keeper->job == JOB_SAVE && s->stopping && !keeper->killed)
 		keeper->deadline = MIN(keeper->deadline, s->saves_until);
-	if (keeper->pid || !g->stored || g->old & OLD_GROUP || g->stopped)
+	if (keeper->pid || !g->stored || g->stopped)
 		return;
 	if (g->wants_start && !s->stopping)
 		task_begin(s, keeper, JOB_START, g->name);
@@ -555,12 +552,11 @@ static void served_keep(struct service *s, struct served *g)
  */
 static void served_report(struct served *g)
 {
-	const bool left = g->stored && !g->runs && !g->wants_start && !(g->old & OLD_GROUP);
+	const bool left = g->stored && !g->runs && !g->wants_start;
 
-	if (g->old != g->reported_old || g->stored != g->reported_stored) {
+	if (g->stored != g->reported_stored) {
 		report_forget(g->name);
 		task_hurry(&g->task[JOB_HEALTH]);
-		g->reported_old = g->old;
 		g->reported_stored = g->stored;
 		g->left = false;
 	}
@@ -571,17 +567,15 @@ static void served_report(struct served *g)
 
 static void served_drive(struct service *s, struct served *g)
 {
-	const bool serves = (g->runs || g->stored) && !(g->old & OLD_GROUP) && !s->stopping;
+	const bool serves = (g->runs || g->stored) && !s->stopping;
 	const bool runs = serves && g->runs && g->state != PAXOS_STATE_READING;
-	const bool leads = runs && !(g->old & OLD_CANDIDATE);
 
 	/* A list that was interrupted may lack a group that runs. */
 	if (g->runs || s->certain || !s->events || s->stopping) {
 		served_report(g);
-		task_keep(s, &g->task[JOB_CANDIDATE], JOB_CANDIDATE, g->name, leads);
-		task_keep(s, &g->task[JOB_EXPIRER], JOB_EXPIRER, g->name, leads);
-		task_keep(s, &g->task[JOB_HELPER], JOB_HELPER, g->name,
-			  runs && !(g->old & OLD_HELPER));
+		task_keep(s, &g->task[JOB_CANDIDATE], JOB_CANDIDATE, g->name, runs);
+		task_keep(s, &g->task[JOB_EXPIRER], JOB_EXPIRER, g->name, runs);
+		task_keep(s, &g->task[JOB_HELPER], JOB_HELPER, g->name, runs);
 		task_keep(s, &g->task[JOB_ACCESS], JOB_ACCESS, g->name, serves);
 		task_keep(s, &g->task[JOB_HEALTH], JOB_HEALTH, g->name,
 			  serves && (g->tried || !g->wants_start ||
@@ -632,8 +626,6 @@ static void service_report(struct service *s)
 	char text[sizeof(s->told)];
 
 	for (g = s->groups; g; g = g->next) {
-		if (g->old & OLD_GROUP)
-			continue;
 		if (g->wants_start && !g->tried && !*s->told && now_ms() < s->began + READY_MAX)
 			return service_stir(s);
 		waits = g->wants_start ? g : waits;

@@ -101,7 +101,7 @@ int copies_replenish(struct ctl *ctl, const char *name, uint32_t node, bool vote
 			     nodes_first(t.passed));
 		poll(NULL, 0, AGAIN_MS);
 	}
-	/* A demotion and "group sync" have no such option. */
+	/* A demotion has no such option. */
 	if (node)
 		snprintf(advice, sizeof(advice),
 			 " and repeat this, or run \"paxosctl member del %s node %u force\"", name,

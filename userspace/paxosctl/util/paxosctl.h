@@ -132,8 +132,7 @@ const char *address_format(const struct paxosnl_address *address,
  * @statistics: option -s: print more
  * @timestamp: option -t: print the time of events
  * @added: names of the groups that the current batch file has added, as the keys of a JSON object.
- *	"group init" removes the name of its group. NULL = neither a batch file nor "group sync" is
- *	running.
+ *	"group init" removes the name of its group. NULL = no batch file is running.
  * @stdin_taken: commands come from standard input
  * @all: option -a: show the groups of all network namespaces
  * @netns: name of the network namespace that @nl belongs to; empty unless -n or -a is given

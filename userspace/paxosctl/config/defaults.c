@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Tells whether a configuration would start a node, and as it runs. A start gives each omitted
- * setting its default, whereas "group sync" of a running group leaves such a setting alone.
+ * The defaults and limits of a group, for commands that must know them before the module does.
  */
 #include <inttypes.h>
 #include <sys/param.h>
@@ -97,64 +96,4 @@ void group_omit_default_quorums(struct paxosnl_group *group)
 	}
 	if (group->quorum_fast == q.fast)
 		group->quorum_fast = 0;
-}
-
-static const char *compare_settings(const struct group_spec *spec, const struct group_spec *have)
-{
-	const struct paxos_quorum q = quorums_of(&spec->group, have->group.voters);
-	struct group_spec want = { .group = spec->group, .path = spec->path };
-
-	settings_fill(&want);
-	want.group.log_size = group_log_size(&want.group);
-	want.group.quorum_1 = q.phase_1;
-	want.group.quorum_2 = q.phase_2;
-	want.group.quorum_fast = q.fast;
-	/* After "group init", the node takes this option from the log. */
-	if (have->group.has_identity)
-		want.group.fast = have->group.fast;
-	/* The operator may opt out in the file before a module runs that records it. */
-	if (!have->path.has_encrypt && path_is_plaintext(&want.path))
-		want.path.has_encrypt = false;
-	return settings_compare(&want, have, false);
-}
-
-static int compare_note_member(const struct paxosnl_member *member, void *members)
-{
-	((struct paxosnl_member *)members)[member->node - 1] = *member;
-	return 0;
-}
-
-static bool same_member(const struct paxosnl_member *a, const struct paxosnl_member *b)
-{
-	return a->node == b->node &&
-	       (!a->node || (a->role == b->role && address_equal(&a->address, &b->address)));
-}
-
-/**
- * group_compare - find the first difference between a configuration and the running group
- * @nl: a handle in the group's network namespace
- * @spec: the arguments of "group add"
- * @members: the arguments of "member add", at index N - 1 for node N; node id 0 = no member
- * @differs: set to the keyword of a setting, to "member N", or to "" if nothing differs
- *
- * Return: an exit code.
- */
-int group_compare(struct paxosnl *nl, const struct group_spec *spec,
-		  const struct paxosnl_member *members, char differs[DIFFERS_MAX])
-{
-	struct paxosnl_member running[PAXOS_NODE_MAX] = { 0 };
-	struct group_spec have = { .path.size = sizeof(have.path) };
-	unsigned int i;
-
-	if (paxosnl_member_dump(nl, spec->name, compare_note_member, running) ||
-	    paxosnl_group_get(nl, spec->name, &have.group))
-		return fail_kernel(nl, "group \"%s\"", spec->name);
-	paxosnl_group_path(nl, &have.path);
-	/* A module before 0.8 lacks this setting. */
-	have.path.scrub = have.path.scrub ? : PAXOS_SCRUB_DEFAULT;
-	snprintf(differs, DIFFERS_MAX, "%s", compare_settings(spec, &have) ? : "");
-	for (i = 0; i < PAXOS_NODE_MAX && !*differs; i++)
-		if (!same_member(&members[i], &running[i]))
-			snprintf(differs, DIFFERS_MAX, "member %u", i + 1);
-	return EXIT_DONE;
 }

@@ -1,0 +1,373 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl service migrate: give the groups of the units paxos@, paxos-leader@ and paxos-snapshot@
+ * of release 0.8 to the service. An installation runs this command.
+ *
+ * For each group, it enables paxosd, stores options and configuration, and deletes the links that
+ * enable the units. The links go last, so a run after a crash finds the group again. It never
+ * replaces a stored file by an older one, and changes none of the operator's files.
+ */
+#include <errno.h>
+#include <glob.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "config/mounts.h"
+#include "migrate.h"
+
+#define GROUP_UNIT	"paxos"
+#define LEADER_UNIT	"paxos-leader"
+#define SNAPSHOT_UNIT	"paxos-snapshot"
+
+static int unit_command(const char *verb, const char *unit)
+{
+	/* Units that require a stopped unit must keep running. */
+	const char *mode = strcmp(verb, "stop") ? NULL : "--job-mode=ignore-requirements";
+	const char * const argv[] = { "systemctl", verb, unit, mode, NULL };
+	char said[SAID_MAX];
+
+	if (program_run(argv, STDERR_FILENO, said))
+		return EXIT_DONE;
+	return fail("\"systemctl %s %s\" has failed: %s", verb, unit, said);
+}
+
+/* The migration must not load the module. */
+static bool find_running(struct ctl *ctl, const char *name, struct paxosnl_group *group)
+{
+	return module_is_loaded() && !ctl_open(ctl) && !paxosnl_group_get(ctl->nl, name, group);
+}
+
+static int check_stored(const struct stored *s)
+{
+	struct stored before;
+	const int rc = stored_read_keyless(s->spec.name, &before);
+
+	if (rc || group_is_same_node(&before.spec.group, &s->spec.group))
+		return rc;
+	return fail("another node of a group \"%s\" is stored already", s->spec.name);
+}
+
+/*
+ * The file does not say whether the group was founded, or how old it is. As under the unit, its
+ * addresses replace those of the journal. A running node is more recent than the file.
+ */
+static int store_locked(struct ctl *ctl, struct stored *s)
+{
+	const char *name = s->spec.name;
+	struct paxosnl_group running;
+	const bool runs = find_running(ctl, name, &running);
+	int rc;
+
+	if (runs && !group_is_same_node(&running, &s->spec.group))
+		return fail("another node of a group \"%s\" is running", name);
+	s->founded = true;
+	s->membership = UINT64_MAX;
+	s->pending = UINT64_MAX;
+	if (stored_exists(name))
+		rc = check_stored(s);
+	else if (s->spec.group.key)
+		rc = stored_spare_key(name, s->spec.key.bytes) ? : stored_write(s);
+	else
+		rc = stored_write(s);
+	if (!rc && runs && stored_adopt(ctl, name))
+		note(ctl, "warning: \"%s\" is stored as its file describes it, not as it runs",
+		     name);
+	return rc;
+}
+
+static int store_group(struct ctl *ctl, struct stored *s)
+{
+	int lock, rc;
+
+	if (*s->spec.journal && mount_check_lasting(ctl, s->spec.journal))
+		return EXIT_USAGE;
+	lock = stored_lock(s->spec.name);
+	rc = lock < 0 ? EXIT_USAGE : store_locked(ctl, s);
+	stored_unlock(lock);
+	return rc;
+}
+
+/* A file may have several groups, and its unit started all of them. */
+static int store_file(struct ctl *ctl, const char *path)
+{
+	struct stored *list;
+	int rc = stored_read_list(path, &list, "the file is invalid");
+
+	if (!rc && !list)
+		rc = fail("\"%s\" has no \"group add\"", path);
+	for (struct stored *s = list; s && !rc; s = s->next)
+		rc = store_group(ctl, s);
+	stored_free_list(list);
+	return rc;
+}
+
+/* Returns the number of words up to the first argument of "paxosctl OBJECT VERB", 0 = another. */
+static int skip_command(int argc, char **argv, const char *object, const char *verb)
+{
+	const bool matches = argc > 3 && !strcmp(basename(*argv), "paxosctl") &&
+			     !strcmp(argv[1], object) && !strcmp(argv[2], verb);
+
+	return matches ? 4 : 0;
+}
+
+/* Get the file from which paxos@NAME added its groups. */
+static int find_file(struct ctl *ctl, const char *name, char path[PATH_MAX])
+{
+	char command[COMMAND_MAX], **argv = NULL;
+	int argc, rc = overrides_read(ctl, GROUP_UNIT, name, command);
+
+	snprintf(path, PATH_MAX, "%s/%s.conf", stored_root(), name);
+	if (rc || !*command)
+		return rc;
+	if (!batch_split(command, &argv, &argc) && skip_command(argc, argv, "group", "sync"))
+		snprintf(path, PATH_MAX, "%s", argv[3]);
+	else
+		rc = fail("the ExecStart= of paxos@%s is not \"paxosctl group sync FILE\"", name);
+	free(argv);
+	return rc;
+}
+
+/* Add the options of "paxosctl OBJECT run NAME". A node with the defaults is better than none. */
+static int find_options(struct ctl *ctl, const char *template, const char *object,
+			const char *name, struct group_options *o)
+{
+	char command[COMMAND_MAX], path[PATH_MAX], **argv = NULL;
+	const int rc = overrides_read(ctl, template, name, command);
+	int argc, skipped = 0;
+
+	if (rc || !*command)
+		return rc;
+	if (!batch_split(command, &argv, &argc))
+		skipped = skip_command(argc, argv, object, "run");
+	if (!skipped || group_options_parse(o, argc - skipped, argv + skipped))
+		note(ctl, "warning: the ExecStart= of %s@%s is not understood: put its options into \"%s\"",
+		     template, name, stored_path(name, STORED_OPTIONS, path));
+	free(argv);
+	return EXIT_DONE;
+}
+
+static int store_options(const char *name, const struct group_options *o)
+{
+	const int lock = stored_lock(name);
+	int rc = lock < 0 ? EXIT_USAGE : EXIT_DONE;
+
+	if (!rc && !stored_has(name, STORED_OPTIONS))
+		rc = group_options_write(name, o);
+	stored_unlock(lock);
+	return rc;
+}
+
+static bool is_masked(const char *template, const char *name)
+{
+	char path[PATH_MAX], real[PATH_MAX];
+
+	snprintf(path, sizeof(path), UNIT_DIR "/%s@%s.service", template, name);
+	if (!path_may_exist(path))
+		snprintf(path, sizeof(path), UNIT_DIR "/%s@.service", template);
+	return realpath(path, real) && !strcmp(real, "/dev/null");
+}
+
+static bool starts_at_boot(const char *template, const char *name)
+{
+	return unit_is_enabled(template, name) && !is_masked(template, name);
+}
+
+static void check_stays_down(const char *name, void *rc)
+{
+	if (!starts_at_boot(GROUP_UNIT, name))
+		*(int *)rc = fail("paxosd is disabled, and would start the stored group \"%s\" too: enable it, or run \"paxosctl service del %s\"",
+				  name, name);
+}
+
+static int enable_service(void)
+{
+	int rc = EXIT_DONE;
+
+	if (service_is_enabled())
+		return rc;
+	if (stored_each(check_stays_down, &rc))
+		return fail("cannot read the stored groups: run the command as root");
+	return rc ? : unit_command("enable", "paxosd.service");
+}
+
+/* Flush the links that match @pattern, or their deletion. */
+static int flush_links(const char *pattern, bool deletes)
+{
+	glob_t links __attribute__((cleanup(globfree))) = { 0 };
+
+	if (glob(pattern, GLOB_BRACE, NULL, &links) == GLOB_NOSPACE)
+		return fail("out of memory");
+	for (size_t i = 0; i < links.gl_pathc; i++) {
+		const char *link = links.gl_pathv[i];
+		const int error = deletes && unlink(link) ? -errno : stored_sync_parent(link);
+
+		if (error)
+			return fail("cannot change \"%s\": %s", link, strerror(-error));
+	}
+	return EXIT_DONE;
+}
+
+static int delete_links(const char *template, const char *name)
+{
+	char pattern[PATH_MAX];
+
+	snprintf(pattern, sizeof(pattern), UNIT_LINKS "%s@%s.service", template, name);
+	return flush_links(pattern, true);
+}
+
+/* The link of paxos@ goes first. Alone, it would say that the node must not lead. */
+static int disable_units(const char *name)
+{
+	return flush_links(UNIT_LINKS "paxosd.service", false) ? :
+	       delete_links(GROUP_UNIT, name) ? : delete_links(OLD_TEMPLATES, name);
+}
+
+/* A group that the operator has stored after an error needs no file. */
+static int store_unit(struct ctl *ctl, const char *name, const char *path)
+{
+	struct stored *list;
+	bool is_invalid;
+
+	fail_quietly(true);
+	is_invalid = stored_read_list(path, &list, "");
+	fail_quietly(false);
+	stored_free_list(list);
+	return is_invalid && stored_exists(name) ? EXIT_DONE : store_file(ctl, path);
+}
+
+/* Without paxos@, no node starts. The service then only runs the processes if the group appears. */
+static int migrate_units(struct ctl *ctl, const char *name)
+{
+	const bool starts = starts_at_boot(GROUP_UNIT, name);
+	struct group_options o = {
+		.no_election = starts && !starts_at_boot(LEADER_UNIT, name) &&
+			       !unit_runs(LEADER_UNIT, name),
+	};
+	char path[PATH_MAX], said[SAID_MAX];
+	int rc;
+
+	rc = find_file(ctl, name, path) ? : find_options(ctl, LEADER_UNIT, "leader", name, &o) ? :
+	     find_options(ctl, SNAPSHOT_UNIT, "snapshot", name, &o);
+	rc = rc ? : enable_service() ? : store_options(name, &o);
+	if (!rc && starts)
+		rc = store_unit(ctl, name, path);
+	rc = rc ? : disable_units(name);
+	if (rc)
+		return fail("group \"%s\" is not migrated, so the next boot may not start it: see admin/repair.rst#not-migrated",
+			    name);
+	note(ctl, "paxosd replaces the units of group \"%s\"%s", name,
+	     o.no_election ? "; as before, this node does not lead it" : "");
+	if (*unit_property(GROUP_UNIT, name, "RequiredBy", said))
+		note(ctl, "warning: replace paxos@%s by paxosd in these units, or they will not start: %s",
+		     name, said);
+	return EXIT_DONE;
+}
+
+static int stop_unit(const char *template, const char *name)
+{
+	char unit[NAME_MAX + 1];
+
+	snprintf(unit, sizeof(unit), "%s@%s.service", template, name);
+	return unit_runs(template, name) ? unit_command("stop", unit) : EXIT_DONE;
+}
+
+/*
+ * systemd does not restart the process of a unit whose file is gone, and closes no journal at a
+ * shutdown. So start the service, and then stop the units. A unit paxos@ that still has a file
+ * would stop its node.
+ */
+static int hand_over(struct ctl *ctl, const char *name)
+{
+	char state[SAID_MAX];
+
+	if (unit_runs(GROUP_UNIT, name) &&
+	    strcmp(unit_property(GROUP_UNIT, name, "LoadState", state), "not-found")) {
+		note(ctl, "paxos@%s still has a unit file, and keeps running: delete the file, run \"systemctl daemon-reload\", and repeat \"paxosctl service migrate\"",
+		     name);
+		return EXIT_DONE;
+	}
+	return unit_command("start", "paxosd.service") ? : stop_unit(GROUP_UNIT, name) ? :
+	       stop_unit(SNAPSHOT_UNIT, name) ? : stop_unit(LEADER_UNIT, name);
+}
+
+static void add_name(const char *name, void *names)
+{
+	json_object_set_new(names, name, json_true());
+}
+
+static bool any_unit_runs(const char *name)
+{
+	return unit_runs(GROUP_UNIT, name) || unit_runs(LEADER_UNIT, name) ||
+	       unit_runs(SNAPSHOT_UNIT, name);
+}
+
+/* Add the groups that have a file of paxos@. A run that was killed may have left their units. */
+static void add_files(json_t *names)
+{
+	glob_t files __attribute__((cleanup(globfree))) = { 0 };
+	char pattern[PATH_MAX], *name;
+
+	snprintf(pattern, sizeof(pattern), "%s/*" STORED_CONF, stored_root());
+	glob(pattern, 0, NULL, &files);
+	for (size_t i = 0; i < files.gl_pathc; i++) {
+		name = basename(files.gl_pathv[i]);
+		*strrchr(name, '.') = '\0';
+		if (name_valid(name))
+			add_name(name, names);
+	}
+}
+
+/* All groups are stored before the service starts, and an error of one does not stop the others. */
+static int migrate_host(struct ctl *ctl)
+{
+	json_auto_t *names = json_object();
+	json_auto_t *migrated = json_object();
+	int rc = EXIT_DONE;
+	const char *name;
+	json_t *unused;
+
+	if (!names || !migrated)
+		return fail("out of memory");
+	old_units_each(add_name, names);
+	add_files(names);
+	json_object_foreach(names, name, unused) {
+		if (!unit_is_enabled(OLD_TEMPLATES, name))
+			continue;
+		if (migrate_units(ctl, name))
+			rc = EXIT_USAGE;
+		else
+			add_name(name, migrated);
+	}
+	json_object_foreach(names, name, unused) {
+		const bool stored = stored_exists(name);
+
+		if (unit_is_enabled(OLD_TEMPLATES, name))
+			continue;
+		if (!stored)
+			note(ctl, "no boot starts a group \"%s\": to change that, run \"paxosctl service migrate FILE\" or \"paxosctl service add %s\"",
+			     name, name);
+		if ((stored || json_object_get(migrated, name)) && any_unit_runs(name))
+			rc = hand_over(ctl, name) ? : rc;
+	}
+	return rc;
+}
+
+static int migrate_file(struct ctl *ctl, const char *path)
+{
+	const int rc = store_file(ctl, path);
+
+	if (!rc && !service_pid())
+		note(ctl, "the service does not run, try \"systemctl enable --now paxosd\"");
+	return rc;
+}
+
+int service_migrate(struct ctl *ctl, int argc, char **argv)
+{
+	if (argc)
+		return args_path(argc, argv, NULL, 0) ? : migrate_file(ctl, *argv);
+	/* A relative path in a unit's file begins there. */
+	if (chdir("/"))
+		return fail("cannot change to the root directory: %s", strerror(errno));
+	return migrate_host(ctl);
+}
