@@ -230,7 +230,8 @@ kernel := group_explain nl_subscribe_group $(addprefix paxosnl_, \
 	channel_close channel_fd channel_error channel_enter)
 $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(kernel))
 
-$(build)/tasks_test: $(build)/obj/tests/tasks_test.o $(here)kv/util/tasks.c
+$(build)/tasks_test: $(build)/obj/tests/tasks_test.o $(here)kv/util/tasks.c \
+		$(here)kv/util/fair_queue.c
 	$(call say,CC)$(link) -o $@ $^
 
 $(build)/admission_test: $(build)/obj/tests/admission_test.o $(here)kv/util/budget.c \

@@ -49,6 +49,7 @@ static struct {
 	const struct scene *scene;
 	bool has_budget;
 	struct fair_queue queue;
+	struct fair_flow flows[FLOODERS + 1];
 	struct budget budget;
 	uint64_t now, trip;
 	struct value *log[VALUES];
@@ -63,7 +64,7 @@ static void arrive(struct value *v, unsigned int owner, size_t length)
 {
 	check(!v->length);
 	*v = (struct value){ .owner = owner, .length = length, .arrived = w.now };
-	fair_add(&w.queue, &v->turn, owner);
+	fair_add(&w.queue, &w.flows[owner], &v->turn);
 }
 
 static void submit(void)
@@ -171,13 +172,14 @@ static void refusal_does_not_lift_the_budget(void)
 /* The letter of an item is its owner. Returns the items in the order of their turns. */
 static const char *take_all(const char *items, size_t cancelled)
 {
+	static struct fair_flow flows[26];
 	static struct fair_queue queue;
 	static char order[32];
 	struct fair_item item[sizeof(order)], *first;
 	size_t i;
 
 	for (i = 0; items[i]; i++)
-		fair_add(&queue, &item[i], (unsigned int)items[i] | 0x20);
+		fair_add(&queue, &flows[(items[i] | 0x20) - 'a'], &item[i]);
 	if (cancelled < i) {
 		fair_cancel(&queue, &item[cancelled]);
 		fair_cancel(&queue, &item[cancelled]);

@@ -84,7 +84,7 @@ static bool conn_input(struct conn *c, struct bytes b)
 
 static uint32_t input_events(const struct conn *c)
 {
-	if (c->input_ended || c->handshake.queue)
+	if (c->input_ended || task_is_queued(&c->handshake))
 		return 0;
 	/* A client that shuts down its side may have sent its whole request before. */
 	if (c->held_back && !c->ending)

@@ -42,7 +42,7 @@ struct command {
 struct queue {
 	TAILQ_HEAD(, command) commands;
 	size_t slots;		/* its share of PAXOSNL_IN_FLIGHT */
-	struct fair_queue *fresh;	/* the commands that have not had their turn */
+	struct fair_queue fresh;	/* the commands that have not had their turn */
 	struct command *next;	/* no earlier command is due for another attempt */
 	struct command *sending;	/* its further pieces wait for room; NULL = none */
 	struct budget budget;
@@ -55,11 +55,11 @@ struct queue {
 
 enum { URGENT, SHORT, LONG, QUEUES };
 
-#define QUEUE(i, slots)	{ TAILQ_HEAD_INITIALIZER(queues[i].commands), slots, &fresh[i] }
+#define FLOWS		(SEATS_MAX + 1024)
+#define QUEUE(i, slots)	{ TAILQ_HEAD_INITIALIZER(queues[i].commands), slots }
 
-static struct fair_queue fresh[QUEUES];
-
-_Static_assert(ARRAY_SIZE(fresh->flows) >= SEATS_MAX + 1024, "each descriptor needs its own flow");
+/* One for each descriptor of a connection. Only those in use take memory. */
+static struct fair_flow flows[QUEUES][FLOWS];
 
 /* One slot is left for the values of scrub.c. */
 static struct queue queues[QUEUES] = {
@@ -104,7 +104,7 @@ static struct command *command_new(struct call *call, const Kv__Entry *entry)
 	if (call)
 		call_hold(call);
 	TAILQ_INSERT_TAIL(&q->commands, c, link);
-	fair_add(q->fresh, &c->turn, (unsigned int)owner);
+	fair_add(&q->fresh, &flows[q - queues][owner % FLOWS], &c->turn);
 	server.counts.commands++;
 	server.has_work = true;
 	return c;
@@ -127,7 +127,7 @@ static void add_from(unsigned int origin, struct call *call, const Kv__Entry *en
 	if (entry->is_case == KV__ENTRY__IS_SERVER && entry->server->clock) {
 		TAILQ_REMOVE(&c->queue->commands, c, link);
 		TAILQ_INSERT_HEAD(&c->queue->commands, c, link);
-		fair_cancel(c->queue->fresh, &c->turn);
+		fair_cancel(&c->queue->fresh, &c->turn);
 		c->deadline = deadline_of(c);
 		c->queue->next = c;
 	}
@@ -187,7 +187,7 @@ static void command_free_if_done(struct command *c)
 		c->queue->next = TAILQ_NEXT(c, link);
 	if (c->errand)
 		*c->errand = c->applied ? ERRAND_APPLIED : ERRAND_IDLE;
-	fair_cancel(c->queue->fresh, &c->turn);
+	fair_cancel(&c->queue->fresh, &c->turn);
 	TAILQ_REMOVE(&c->queue->commands, c, link);
 	server.counts.commands--;
 	server.counts.failed_commands += !c->applied;
@@ -266,7 +266,7 @@ static void value_done(struct command *c, size_t bytes)
 		q->flying_bytes -= c->length;
 	q->flying--;
 	budget_note_done(&q->budget, bytes, server.now, reads_recent_trip());
-	server.has_work |= q->next || q->sending || fair_first(q->fresh);
+	server.has_work |= q->next || q->sending || fair_first(&q->fresh);
 	command_free_if_done(c);
 }
 
@@ -399,7 +399,7 @@ static void begin_pieces(struct command *c)
 /* Further attempts go first, so that the commands of a connection keep their order. */
 static struct command *first_due(struct queue *q)
 {
-	struct fair_item *turn = fair_first(q->fresh);
+	struct fair_item *turn = fair_first(&q->fresh);
 
 	while (q->next && (q->next->flying || !q->next->deadline))
 		q->next = TAILQ_NEXT(q->next, link);
@@ -423,7 +423,7 @@ static bool queue_submit(struct queue *q)
 		if (c == q->next)
 			q->next = TAILQ_NEXT(c, link);
 		else
-			fair_take(q->fresh);
+			fair_take(&q->fresh);
 		c->deadline = deadline_of(c);
 		if (c->call && c->call->ended) {
 			command_end(c, ERR_NONE);

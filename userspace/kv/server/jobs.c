@@ -28,7 +28,7 @@ static void enqueue(struct job *job)
 
 void job_wake(struct job *job)
 {
-	if (!job->task.queue)
+	if (!task_is_queued(&job->task))
 		job->new_visits = NEW_VISITS;
 	enqueue(job);
 }

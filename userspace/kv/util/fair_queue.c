@@ -2,10 +2,8 @@
 /* See fair_queue.h. */
 #include "fair_queue.h"
 
-void fair_add(struct fair_queue *q, struct fair_item *item, unsigned int owner)
+void fair_add(struct fair_queue *q, struct fair_flow *flow, struct fair_item *item)
 {
-	struct fair_flow *flow = &q->flows[owner % FAIR_FLOWS];
-
 	if (TAILQ_EMPTY(&q->waiting))
 		TAILQ_INIT(&q->waiting);
 	if (TAILQ_EMPTY(&flow->items)) {
@@ -23,13 +21,18 @@ struct fair_item *fair_first(const struct fair_queue *q)
 	return flow ? TAILQ_FIRST(&flow->items) : NULL;
 }
 
-void fair_take(struct fair_queue *q)
+struct fair_flow *fair_rotate(struct fair_queue *q)
 {
 	struct fair_flow *flow = TAILQ_FIRST(&q->waiting);
 
 	TAILQ_REMOVE(&q->waiting, flow, link);
 	TAILQ_INSERT_TAIL(&q->waiting, flow, link);
-	fair_cancel(q, TAILQ_FIRST(&flow->items));
+	return flow;
+}
+
+void fair_take(struct fair_queue *q)
+{
+	fair_cancel(q, TAILQ_FIRST(&fair_rotate(q)->items));
 }
 
 void fair_cancel(struct fair_queue *q, struct fair_item *item)

@@ -3,7 +3,7 @@
 #include "tasks.h"
 
 static struct class {
-	TAILQ_HEAD(, task_queue) queues;
+	struct fair_queue queue;
 	uint64_t used;	/* us of virtual time */
 } all[CLASSES];
 
@@ -14,43 +14,27 @@ static uint64_t turn_end;
 static uint64_t repaid_at;	/* 0 = the last turn has ended in time */
 static uint64_t waiting_since;	/* CPU time after the last turn, 0 = that has left no work */
 
-static void add_queue(struct task_queue *queue, enum task_class class)
+void task_add(struct task *task, struct task_owner *owner, enum task_class class)
 {
 	struct class *c = &all[class];
 
-	if (!tasks_are_due(BIT(class))) {
-		TAILQ_INIT(&c->queues);
-		/* An idle class saves up no time. */
-		c->used = MAX(c->used, virtual_time);
-		due |= BIT(class);
-	}
-	queue->class = class;
-	TAILQ_INIT(&queue->tasks);
-	TAILQ_INSERT_TAIL(&c->queues, queue, link);
-}
-
-void task_add(struct task *task, struct task_owner *owner, enum task_class class)
-{
-	if (task->queue)
+	if (task_is_queued(task))
 		return;
-	task->queue = &owner->queues[class];
-	if (TAILQ_EMPTY(&task->queue->tasks))
-		add_queue(task->queue, class);
-	TAILQ_INSERT_TAIL(&task->queue->tasks, task, link);
+	/* An idle class saves up no time. */
+	if (!tasks_are_due(BIT(class)))
+		c->used = MAX(c->used, virtual_time);
+	due |= BIT(class);
+	task->class = class;
+	fair_add(&c->queue, &owner->flows[class], &task->turn);
 }
 
 void task_cancel(struct task *task)
 {
-	struct task_queue *queue = task->queue;
+	struct fair_queue *queue = &all[task->class].queue;
 
-	if (!queue)
-		return;
-	task->queue = NULL;
-	TAILQ_REMOVE(&queue->tasks, task, link);
-	if (TAILQ_EMPTY(&queue->tasks))
-		TAILQ_REMOVE(&all[queue->class].queues, queue, link);
-	if (TAILQ_EMPTY(&all[queue->class].queues))
-		due &= ~BIT(queue->class);
+	fair_cancel(queue, &task->turn);
+	if (!fair_first(queue))
+		due &= ~BIT(task->class);
 }
 
 bool tasks_are_due(unsigned int classes)
@@ -81,16 +65,14 @@ static struct class *least_served(unsigned int classes)
 
 static void run_slice(struct class *c)
 {
-	struct task_queue *queue = TAILQ_FIRST(&c->queues);
+	const struct fair_flow *flow = fair_rotate(&c->queue);
 	struct task *task;
 
-	TAILQ_REMOVE(&c->queues, queue, link);
-	TAILQ_INSERT_TAIL(&c->queues, queue, link);
 	do {
-		task = TAILQ_FIRST(&queue->tasks);
+		task = container_of(TAILQ_FIRST(&flow->items), struct task, turn);
 		task_cancel(task);
 		task->step(task);
-	} while (!TAILQ_EMPTY(&queue->tasks) && !turn_is_over());
+	} while (!TAILQ_EMPTY(&flow->items) && !turn_is_over());
 }
 
 /* Under overload, the rest of a turn is long, and would leave the tasks almost nothing. */

@@ -8,7 +8,7 @@
 #ifndef KV_TASKS_H
 #define KV_TASKS_H
 
-#include "base.h"
+#include "fair_queue.h"
 
 #define TURN_TIME	150	/* us */
 #define TURN_TIME_MAX	2000
@@ -31,17 +31,12 @@ enum task_class {
 
 /* All zero is an owner without tasks. It must outlast tasks_run(). */
 struct task_owner {
-	struct task_queue {
-		TAILQ_ENTRY(task_queue) link;
-		enum task_class class;
-
-		TAILQ_HEAD(, task) tasks;
-	} queues[CLASSES];
+	struct fair_flow flows[CLASSES];
 };
 
 struct task {
-	TAILQ_ENTRY(task) link;
-	struct task_queue *queue;	/* NULL = it has no work */
+	struct fair_item turn;
+	enum task_class class;	/* while it is queued */
 	/* Makes some progress, and calls task_add() if there is more to do. */
 	void (*step)(struct task *task);
 };
@@ -50,6 +45,11 @@ struct task_clocks {
 	uint64_t (*now)(void);
 	uint64_t (*cpu)(void);	/* the CPU time of this thread */
 };
+
+static inline bool task_is_queued(const struct task *task)
+{
+	return task->turn.flow;
+}
 
 /* Does nothing if the task is queued. */
 void task_add(struct task *task, struct task_owner *owner, enum task_class class);
