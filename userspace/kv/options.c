@@ -111,18 +111,6 @@ static const struct {
 	[O_VERSION] = { "version" },
 };
 
-/* A release has taken these, and later options would make them ambiguous. */
-static const struct {
-	const char *name;
-	enum id id;
-} abbreviations[] = {
-	{ "e", O_ENDPOINT }, { "p", O_PROGRESS },
-	{ "t", O_TOKEN_TTL }, { "to", O_TOKEN_TTL }, { "tok", O_TOKEN_TTL },
-	{ "toke", O_TOKEN_TTL }, { "token", O_TOKEN_TTL }, { "token-", O_TOKEN_TTL },
-	{ "l", O_LISTEN }, { "li", O_LISTEN }, { "lis", O_LISTEN }, { "list", O_LISTEN },
-	{ "liste", O_LISTEN }, { "k", O_KEY }, { "ke", O_KEY },
-};
-
 static int64_t number_of(const char *name, const char *text, int64_t min, int64_t max, bool size)
 {
 	static const char units[] = "KMG";
@@ -175,16 +163,11 @@ static void add_listener(struct options *o, const char *url, bool fails_over)
 /* Sets @given to the value of each option, or to "" if it has none. */
 static void read_options(struct options *o, const char **given, int argc, char **argv)
 {
-	struct option list[OPTIONS + ARRAY_SIZE(abbreviations) + 1] = { { NULL } };
-	size_t i;
+	struct option list[OPTIONS + 1] = { { NULL } };
 	int id;
 
 	for (id = 0; id < OPTIONS; id++)
 		list[id] = (struct option){ known[id].name, known[id].has_value, NULL, id };
-	for (i = 0; i < ARRAY_SIZE(abbreviations); i++) {
-		list[OPTIONS + i] = list[abbreviations[i].id];
-		list[OPTIONS + i].name = abbreviations[i].name;
-	}
 	opterr = 0;
 	while ((id = getopt_long(argc, argv, ":", list, NULL)) >= 0) {
 		const bool listens = id == O_LISTEN || id == O_FAILOVER;
