@@ -81,7 +81,6 @@ static struct figures group_of(uint32_t voters, uint64_t trip, uint64_t flush)
 	struct figures f = {
 		.requests = 1000, .commits = 1000, .flush = flush, .flushing = 1000 * flush,
 		.node = 1, .leader = 1, .votes = true, .quorum = voters / 2 + 1,
-		.release = RELEASE(0, 6),
 	};
 	uint32_t i;
 
@@ -140,7 +139,7 @@ static void follower_needs_the_leader_however_near_the_third_voter_is(void)
 
 static void leaders_own_round_trip_is_not_known(void)
 {
-	struct figures five = group_of(5, 10000, 100), old = group_of(3, 10000, 100);
+	struct figures five = group_of(5, 10000, 100);
 
 	five.leader = 2;
 	five.voter[1].trip_is_old = true;
@@ -150,9 +149,6 @@ static void leaders_own_round_trip_is_not_known(void)
 	five.voter[1].trip_is_old = false;
 	five.fast = true;
 	check(bench_divide(&five).part[PART_NETWORK] == 10000);
-	old.leader = 2;
-	old.release = RELEASE(0, 4);
-	check(has_parts(&old, UNMEASURED, 100, UNMEASURED, WAKING));
 }
 
 static void old_round_trip_counts_only_if_the_run_confirms_it(void)
@@ -273,9 +269,6 @@ static void late_answer_to_a_read_confirms_no_loss(void)
 	f.reads = true;
 	f.repairs = 16;
 	check(bench_unconfirmed_repairs(&f, &t) == 0);
-	f.release = RELEASE(0, 5);
-	check(bench_unconfirmed_repairs(&f, &t) == 16);
-	f.release = RELEASE(0, 6);
 	t.count[DROP_STALE] = 16;
 	check(bench_unconfirmed_repairs(&f, &t) == 16);
 }

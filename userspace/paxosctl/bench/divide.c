@@ -9,9 +9,6 @@
 
 #include "explain.h"
 
-#define PAIRS_SINCE	RELEASE(0, 5)	/* a follower and the leader suffice as a quorum of two */
-#define POLLS_SINCE	RELEASE(0, 6)	/* a reader asks the voters itself */
-
 #define REPORT_ERROR	1000	/* of another host's last write */
 #define PROBE_ERROR	50	/* a probe may take so much longer than a request */
 #define WORK_MAX	200	/* the hosts' own work for one request */
@@ -79,7 +76,8 @@ static struct floor answer_of_quorum(const struct figures *f, bool reports)
 
 static struct floor follow_request(const struct figures *f, bool reports)
 {
-	const bool pair = f->votes && f->quorum == 2 && f->release >= PAIRS_SINCE;
+	/* A follower and the leader suffice as a quorum of two. */
+	const bool pair = f->votes && f->quorum == 2;
 	const struct floor quorum = answer_of_quorum(f, reports);
 	struct floor leader;
 
@@ -89,10 +87,11 @@ static struct floor follow_request(const struct figures *f, bool reports)
 	if (f->leader == f->node || f->fast)
 		return quorum;
 	leader = answer_of(f, f->leader, reports);
-	if (f->reads && f->release >= POLLS_SINCE)
+	/* A reader asks the voters itself. */
+	if (f->reads)
 		return compare_answers(&quorum, &leader) > 0 ? quorum : leader;
 	/* The two disks of a pair write at the same time. */
-	if (pair && !f->reads && f->flush > measured_or_0(leader.flush)) {
+	if (pair && f->flush > measured_or_0(leader.flush)) {
 		leader.flush = f->flush;
 		leader.flush_at = f->node;
 	}

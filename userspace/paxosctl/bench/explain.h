@@ -10,8 +10,6 @@
 
 #define UNMEASURED	UINT64_MAX
 
-#define RELEASE(major, minor)	(1000u * (major) + (minor))
-
 /* Another voter, as this host sees it. */
 struct voter_figures {
 	bool votes;
@@ -53,7 +51,6 @@ struct figures {
 	uint32_t node;
 	uint32_t leader;	/* 0 = none */
 	uint32_t quorum;	/* voters that must answer a request */
-	uint32_t release;	/* the older of this host's module and the leader's */
 	bool learner;
 	bool votes;
 	bool fast;		/* fast rounds have decided most values */

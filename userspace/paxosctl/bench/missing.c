@@ -7,9 +7,6 @@
 
 #include "explain.h"
 
-/* From this release on, a leader answers each repeated question and each repeated value. */
-#define ANSWERS_SINCE	RELEASE(0, 6)
-
 static uint64_t surplus(uint64_t sent, uint64_t answered)
 {
 	return sent - MIN(sent, answered);
@@ -36,9 +33,10 @@ static uint64_t unanswered_heartbeats(const struct figures *f, const struct traf
 						heartbeats_in_flight(f, t));
 }
 
+/* Each repeated question gets an answer, too. */
 static uint64_t unanswered_questions(const struct figures *f, const struct traffic *t)
 {
-	if (!f->reads || !f->votes || f->release < ANSWERS_SINCE || t->has_absent_voter)
+	if (!f->reads || !f->votes || t->has_absent_voter)
 		return 0;
 	return surplus(t->count[OUT_BARRIER], t->count[IN_BARRIER] + t->count[DROP_STALE]);
 }
@@ -46,7 +44,7 @@ static uint64_t unanswered_questions(const struct figures *f, const struct traff
 /* The leader answers a value that it already has, which shows that the repair was needless. */
 static uint64_t unanswered_repairs(const struct figures *f, const struct traffic *t)
 {
-	if (f->reads || f->fast || f->leader == f->node || f->release < ANSWERS_SINCE)
+	if (f->reads || f->fast || f->leader == f->node)
 		return 0;
 	return surplus(f->repairs, t->count[IN_SUBMIT] + t->count[DROP_STALE]);
 }

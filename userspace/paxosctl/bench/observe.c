@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Reads the kernel's figures before, during and after a run. A request that fails does not end the
- * run: its figures stay UNMEASURED, like those that an older module lacks.
+ * run: its figures stay UNMEASURED.
  */
 #include <inttypes.h>
 #include <sched.h>
@@ -209,23 +209,6 @@ static void report_totals(const struct observer *o, struct figures *f)
 	f->fast = !f->reads && fast > f->requests / 2;
 }
 
-static uint32_t release_of(const char *version)
-{
-	unsigned int major, minor;
-
-	return version && sscanf(version, "%u.%u", &major, &minor) == 2 ? RELEASE(major, minor) : 0;
-}
-
-static uint32_t own_release(void)
-{
-	struct versions v = { .loaded = "" };
-
-	if (sandbox_root())
-		return release_of(paxosnl_version());
-	versions_read_loaded(&v, "");
-	return release_of(v.loaded);
-}
-
 static int compare_trips(const void *a, const void *b)
 {
 	const uint32_t *x = a, *y = b;
@@ -265,8 +248,6 @@ static int report_voter_cb(const struct paxosnl_member *m, void *data)
 		dump->traffic->has_learner = true;
 	else if (!f->voter[m->node - 1].votes)
 		dump->traffic->has_absent_voter = true;
-	if (m->node == f->leader)
-		f->release = MIN(f->release, release_of(paxosnl_member_version(dump->o->nl)));
 	return 0;
 }
 
@@ -282,7 +263,6 @@ static void report_group(struct observer *o, struct figures *f, struct traffic *
 	f->leader = leader.node;
 	f->learner = g.role == PAXOS_ROLE_LEARNER;
 	f->votes = g.state == PAXOS_STATE_VOTING;
-	f->release = own_release();
 	if (f->reads)
 		f->quorum = MIN(g.quorum_1, g.quorum_2);
 	else
