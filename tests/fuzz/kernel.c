@@ -489,12 +489,12 @@ int connect(int fd, const struct sockaddr *addr, socklen_t len)
 	return 0;
 }
 
-static bool asks_for_rights(const struct nlmsghdr *nlh)
+static bool asks_to_read(const struct nlmsghdr *nlh)
 {
 	const struct nlattr *tb[PAXOS_A_CHANNEL_MAX + 1];
 
 	nl_parse(nlh, tb, PAXOS_A_CHANNEL_MAX);
-	return tb[PAXOS_A_CHANNEL_RIGHTS];
+	return nl_u32(tb[PAXOS_A_CHANNEL_RIGHTS]) & PAXOS_CHANNEL_MAY_READ;
 }
 
 /* A request must be a whole message with valid attributes. */
@@ -509,9 +509,9 @@ ssize_t sendto(int fd, const void *buf, size_t len, int flags, const struct sock
 	fuzz_check(mnl_nlmsg_ok(nlh, (int)len) && nlh->nlmsg_len == len);
 	fuzz_check(nlh->nlmsg_flags & NLM_F_REQUEST && nlh->nlmsg_seq);
 	fuzz_check(len <= PAXOS_VALUE_MAX + 4096);
-	/* Like a module before 0.2, this kernel has no channels that read. */
-	errno = EINVAL;
-	if (genl->cmd == PAXOS_CMD_CHANNEL && asks_for_rights(nlh))
+	/* Without a channel that reads, the library parses the entries from netlink. */
+	errno = EMFILE;
+	if (genl->cmd == PAXOS_CMD_CHANNEL && asks_to_read(nlh))
 		return -1;
 	to->sequence = nlh->nlmsg_seq;
 	to->command = genl->cmd;

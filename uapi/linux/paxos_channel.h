@@ -180,7 +180,7 @@ struct paxos_channel_call {
  *
  * PAXOS_CHANNEL_WATCH_USE is for a program that trims. In place of a rise of the prefix, it is news
  * when @log_used rises above a multiple of @log_size / 8. The two flags exclude each other, and the
- * later call counts. Release 0.4 fails with EINVAL.
+ * later call counts.
  */
 struct paxos_channel_status {
 	struct paxos_channel_call call;
@@ -213,8 +213,6 @@ struct paxos_channel_status {
  * @voters: likewise, for the voters in force; 0 until the node has joined
  * @recovery: for each recovery, the instance at which the log goes on, in rising order; the rest
  *	is 0
- *
- * Release 0.2 fails with ENOTTY.
  */
 struct paxos_channel_roster {
 	struct paxos_channel_call call;
@@ -236,8 +234,6 @@ struct paxos_channel_roster {
  *	nodes and channels, and a recovery or restore keeps it.
  * @kept: for each recovery, the last instance that it has kept
  * @recovery: as in &struct paxos_channel_roster
- *
- * Release 0.3 fails with ENOTTY.
  */
 struct paxos_channel_journal {
 	struct paxos_channel_call call;
@@ -252,8 +248,6 @@ struct paxos_channel_journal {
  * @call: see &struct paxos_channel_call; the kernel sets all later fields
  * @interval: as PAXOS_A_GROUP_SCRUB
  * @request: as PAXOS_A_GROUP_SCRUB_REQUEST, 0 = none
- *
- * Release 0.7 fails with ENOTTY.
  */
 struct paxos_channel_scrub {
 	struct paxos_channel_call call;
@@ -307,7 +301,7 @@ struct paxos_channel_entry {
  *
  * PAXOS_CHANNEL_SKIM is the same call for a reader that needs no application's bytes. Each entry
  * has its whole length, but one of PAXOS_KIND_VALUE comes without bytes, and one of
- * PAXOS_KIND_TOPIC ends after the topic's name. Release 0.2 fails with ENOTTY.
+ * PAXOS_KIND_TOPIC ends after the topic's name.
  */
 struct paxos_channel_read {
 	struct paxos_channel_call call;
@@ -362,7 +356,7 @@ struct paxos_channel_barrier {
  *
  * The call succeeds even if parts fail, as they do after the group was deleted. A call that fails
  * has had no effect, unless another thread has made this structure unwritable meanwhile. EBADF
- * means that @writer is no channel. Release 0.4 fails with ENOTTY.
+ * means that @writer is no channel.
  *
  * A signal ends the wait. Unless the turn has taken a value or begun a barrier, the kernel then
  * sets @timeout to 0. The call fails with EINTR if a handler has run, and is otherwise repeated.

@@ -31,19 +31,16 @@ enum paxos_access_op {
 	PAXOS_ACCESS_ANNOUNCE,
 	PAXOS_ACCESS_ASK,
 	PAXOS_ACCESS_WAIT,
-	/* Release 0.2 lacks the rest. */
 	PAXOS_ACCESS_FAILED,
 	PAXOS_ACCESS_PASSED,
 	PAXOS_ACCESS_DURABLE,
 	PAXOS_ACCESS_WITHDRAW,
 	PAXOS_ACCESS_SAVING,
 	PAXOS_ACCESS_IS_SAVING,
-	/* Release 0.3 lacks the rest. */
 	PAXOS_ACCESS_RUNNING,
 	PAXOS_ACCESS_SAVE_FROZEN,
 	PAXOS_ACCESS_PROGRESS,
 	PAXOS_ACCESS_REPORT,
-	/* Release 0.7 lacks the rest. */
 	PAXOS_ACCESS_SCRUB,
 	PAXOS_ACCESS_DAMAGED,
 	PAXOS_ACCESS_DIVERGED,
@@ -63,7 +60,7 @@ enum paxos_access_op {
 #define PAXOS_ACCESS_WANTED	1u	/* a member waits for a newer snapshot */
 #define PAXOS_ACCESS_MISSING	2u	/* the node has no snapshot and no durable position */
 
-/* In the reply to PAXOS_ACCESS_REPORT: PAXOS_ACCESS_SCRUB may follow on the connection. */
+/* Set in each reply that accepts a PAXOS_ACCESS_REPORT. PAXOS_ACCESS_SCRUB may then follow. */
 #define PAXOS_ACCESS_TAKES_SCRUB	1u
 
 /* A hash of the identity or the incarnation. It tells logs apart, and does not reveal its input. */

@@ -583,8 +583,7 @@ enum paxosnl_quarantine {
  *
  * The application goes on getting values. It may repeat the call, and makes it in place of the
  * first paxosnl_log_durable() if it starts with a bad state. After a call from a callback, or while
- * the service is away, the node learns of it in a later paxosnl_log_run(). The service of release
- * 0.7 only withdraws the position.
+ * the service is away, the node learns of it in a later paxosnl_log_run().
  *
  * Return: PAXOSNL_OK or PAXOSNL_FAILED. If the node's files cannot be changed, paxosnl_log_run()
  * may return that error, and the handle tries again.
@@ -615,7 +614,7 @@ bool paxosnl_log_durable_due(const struct paxosnl_log *log);
  * failed. No event tells of that, so ask again after a pause. If a recovery has lost entries that
  * the application has got, @instance stays below them.
  *
- * Return: as paxosnl_log_info(); EOPNOTSUPP means that the module is older than 0.4.
+ * Return: as paxosnl_log_info().
  */
 enum paxosnl_status paxosnl_log_journaled(struct paxosnl_log *log, uint64_t *instance);
 
@@ -652,7 +651,7 @@ enum paxosnl_status paxosnl_log_set_progress(struct paxosnl_log *log, paxosnl_pr
  * Unlike paxosnl_log_hash(), the number can still be checked when the instance is trimmed. Store it
  * with the instance and the hash. It is the same for all nodes and users.
  *
- * Return: the number; 0 = not known, as with a module before 0.4.
+ * Return: the number; 0 = not known.
  */
 uint64_t paxosnl_log_lineage(const struct paxosnl_log *log);
 
@@ -708,7 +707,7 @@ enum paxosnl_health {
  * handles of a node can report. Only a handle's first report waits for the service, for at most a
  * second. A callback may call the function; it does not wait, and gets only an error that is known
  * already. A running handle passes the report on again after a restart of the service or the
- * group, so their absence is no error. A service before 0.4 ignores the report.
+ * group, so their absence is no error.
  *
  * Return: PAXOSNL_OK; PAXOSNL_REFUSED with EPERM if the handle may only read; or PAXOSNL_FAILED,
  * with EINVAL for an empty or too long text, with EOPNOTSUPP if the handle was made from a channel,
@@ -726,7 +725,7 @@ enum paxosnl_status paxosnl_log_report(struct paxosnl_log *log, enum paxosnl_hea
  * "paxosctl group health" then fails, and the members do not rely on this host's state. So call
  * this about once a second, unless a thread of the application waits for its disk. A long callback,
  * such as "load", calls it whenever it has got further. A call costs little, and does not wait for
- * the service. A service before 0.5 ignores it.
+ * the service.
  *
  * Each handle is watched by itself, and counts among the 16 that can report. paxosnl_log_report()
  * tells whether the handle has got such a place.
@@ -742,7 +741,7 @@ enum paxosnl_status paxosnl_log_alive(struct paxosnl_log *log);
  * @fd: any descriptor on the file system that has the application's files, or -1; it is not kept
  *
  * "paxosctl group health" then warns if the disk or the log is too small for a save or a rebuild.
- * The call only notes the numbers, and a callback may make it. A service before 0.5 ignores them.
+ * The call only notes the numbers, and a callback may make it.
  *
  * Return: PAXOSNL_OK or PAXOSNL_FAILED.
  */
@@ -795,7 +794,7 @@ struct paxosnl_scrub {
  * Explain a bad result with paxosnl_log_report() before you pass it here.
  *
  * A call costs little, and waits neither for the service nor for a disk. While the group is
- * stopped, the plan stays as it was. With a module before 0.8, the interval is the default.
+ * stopped, the plan stays as it was.
  *
  * Return: PAXOSNL_OK or PAXOSNL_FAILED.
  */
@@ -958,8 +957,7 @@ struct paxosnl_info {
  * To watch for changes, call this function whenever the handle has run. After its first call,
  * paxosnl_log_run() returns, and paxosnl_log_fd() is readable, whenever the result may differ.
  *
- * Return: PAXOSNL_OK; PAXOSNL_REFUSED with EOPNOTSUPP if the module is older than 0.3, or with
- * ENOENT while the group is stopped; or another error.
+ * Return: PAXOSNL_OK; PAXOSNL_REFUSED with ENOENT while the group is stopped; or another error.
  */
 enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_info *info);
 
@@ -973,7 +971,7 @@ enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_inf
  * all nodes, also in a replay and after "load". Keep it in the state: if "apply" gets another one,
  * values that programs had seen may have been lost just before this entry.
  *
- * Call the function once before the handle runs. In "apply" it then fails only with an old module.
+ * Call the function once before the handle runs. In "apply" it then does not fail.
  *
  * Return: as paxosnl_log_info().
  */

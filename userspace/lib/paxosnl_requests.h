@@ -752,8 +752,7 @@ int paxosnl_channel_open(struct paxosnl *nl, const char *group,
  * @rights: PAXOS_CHANNEL_MAY_SUBMIT, PAXOS_CHANNEL_MAY_READ or both
  * @chp: set to the channel, or to NULL on error
  *
- * Return: 0; -EINVAL if the module lacks a right, as version 0.1 lacks the right to read; or
- * another negative errno.
+ * Return: 0; -EINVAL for an unknown right; or another negative errno.
  */
 int paxosnl_channel_open_rights(struct paxosnl *nl, const char *group, uint32_t rights,
 				struct paxosnl_channel **chp);
@@ -1258,16 +1257,16 @@ int paxosnl_group_set(struct paxosnl *nl, const struct paxosnl_group *group);
  * @fwmark: firewall mark, 0 = none
  * @public_address: address at which the members reach this node, if NAT translates it to the local
  *	address; family 0 = none, and not valid. It changes only in a call that has the local
- *	address and "force", and the local address as its value removes it. Since version 0.3.
+ *	address and "force", and the local address as its value removes it.
  * @has_encrypt: @encrypt is valid. Otherwise a node with a key begins to encrypt when the group has
- *	been founded, and all members have reported version 0.9 and the cipher. Since version 0.4.
+ *	been founded, and all members have reported version 0.9 and the cipher.
  * @encrypt: this node sends and takes only encrypted datagrams. In a running group, each member
  *	must be able to encrypt, unless the call has "force"; the error is -EPROTONOSUPPORT. The
  *	members take the setting for stored, so store it before the call. False opts out of
  *	encryption.
  * @spare: zero
  * @scrub: ms between two scrubs, from PAXOS_SCRUB_MIN to PAXOS_SCRUB_MAX, or PAXOSNL_PATH_NO_SCRUB;
- *	0 = not valid. Since version 0.8.
+ *	0 = not valid.
  *
  * A setting that is not valid gets its default in a new group, and stays as it is in a running one.
  */
@@ -1650,7 +1649,7 @@ typedef int (*paxosnl_histogram_cb)(const struct paxosnl_histogram *histogram, v
  * @nl: the handle
  * @group: name of the group
  * @cb: called for each histogram, which is valid during the call; a return value other than 0 ends
- *	the request. The module of version 0.1 has no histograms.
+ *	the request.
  * @data: passed to @cb
  *
  * Return: 0, a negative errno, or the value that @cb returned.
@@ -2291,7 +2290,7 @@ int paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb,
 /**
  * paxosnl_version - get the version of the library that the program runs with
  *
- * Return: a constant text, such as "0.2".
+ * Return: a constant text, such as "0.9".
  */
 const char *paxosnl_version(void);
 

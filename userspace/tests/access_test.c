@@ -196,9 +196,31 @@ static int channel_read(struct paxos_channel_read *r)
 	return r->from <= r->trim ? -ERANGE : 0;
 }
 
+static void channel_status(const struct channel *ch, struct paxos_channel_status *s)
+{
+	*s = (struct paxos_channel_status){
+		s->call, s->flags, .state = PAXOS_CHANNEL_NEWS | PAXOS_CHANNEL_JOINED, .node = 1,
+		.trim_policy = PAXOS_TRIM_AUTO, .log_size = 1 << 30,
+		.prefix = kernel->prefix, .trim = kernel->trim,
+		.locked = kernel->locked, .closed = kernel->closed,
+		.barrier = ch->barriers, .barrier_instance = kernel->prefix,
+	};
+}
+
+static int channel_turn(struct channel *ch, struct paxos_channel_turn *t)
+{
+	if (t->parts & PAXOS_TURN_ENTER && channel_enter(&t->enter))
+		t->failed |= PAXOS_TURN_ENTER;
+	if (t->parts & PAXOS_TURN_BARRIER)
+		t->barrier = ++ch->barriers;
+	channel_status(ch, &t->status);
+	if (t->parts & PAXOS_TURN_READ && channel_read(&t->read))
+		t->failed |= PAXOS_TURN_READ;
+	return 0;
+}
+
 static int channel_call(struct channel *ch, unsigned long request, void *arg)
 {
-	struct paxos_channel_status *s = arg;
 	struct paxos_channel_barrier *b = arg;
 	struct paxos_channel_info *info = arg;
 	struct paxos_channel_open *o = arg;
@@ -212,13 +234,7 @@ static int channel_call(struct channel *ch, unsigned long request, void *arg)
 	case PAXOS_CHANNEL_SKIM:
 		return channel_read(arg);
 	case PAXOS_CHANNEL_STATUS:
-		*s = (struct paxos_channel_status){
-			s->call, .state = PAXOS_CHANNEL_NEWS | PAXOS_CHANNEL_JOINED, .node = 1,
-			.trim_policy = PAXOS_TRIM_AUTO, .log_size = 1 << 30,
-			.prefix = kernel->prefix, .trim = kernel->trim,
-			.locked = kernel->locked, .closed = kernel->closed,
-			.barrier = ch->barriers, .barrier_instance = kernel->prefix,
-		};
+		channel_status(ch, arg);
 		return 0;
 	case PAXOS_CHANNEL_BARRIER:
 		b->number = b->number ? : ++ch->barriers;
@@ -228,9 +244,9 @@ static int channel_call(struct channel *ch, unsigned long request, void *arg)
 		return 0;
 	case PAXOS_CHANNEL_LEND:
 	case PAXOS_CHANNEL_REVOKE:
+		return 0;
 	case PAXOS_CHANNEL_TURN:
-		/* A module of 0.2. */
-		return -ENOTTY;
+		return channel_turn(ch, arg);
 	default:
 		if (o->rights & ~ch->rights & ~(uint32_t)PAXOS_CHANNEL_MASKED)
 			return -EPERM;

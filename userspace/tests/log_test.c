@@ -28,6 +28,7 @@
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
 #define NODES	3
+#define LEADER	2
 #define ENTRIES	20000
 #define TTL	1000
 #define LOG_SIZE	1000000000
@@ -56,8 +57,6 @@ static struct node {
 struct socket {
 	struct paxosnl nl;
 	struct node *node;
-	uint64_t announced;
-	uint64_t cookie;
 };
 
 /*
@@ -84,14 +83,13 @@ static char root[32] = "/tmp/log_test.XXXXXX";
 static struct paxosnl_entry entries[ENTRIES];
 static uint64_t decided, trim, locked, closed, dumped, log_used;
 static int64_t ms;
-static int refusal;
+/* The errors of submissions and barriers, and of opening a channel that reads. */
+static int refusal, opening;
 static uint8_t identity, policy;
 /* A restart raises @boot. A new journal also raises @incarnation. */
 static uint8_t boot, incarnation;
-static bool repeats, swaps, overruns;
-/* The module has channels that read. Each test runs with them and without. */
-static bool reads;
-/* It also has turns, and a third run uses them. @named is the channel that a turn submits to. */
+static bool repeats, swaps;
+/* Each test runs with turns and without. @named is the channel that a turn submits to. */
 static bool has_turns;
 static struct paxosnl_channel *named;
 
@@ -161,47 +159,19 @@ int __wrap_paxosnl_fd(struct paxosnl *nl)
 	return -1;
 }
 
-int __wrap_nl_subscribe_group(struct paxosnl *nl, const char *group, bool decided)
+/* A handle gets its news and its barriers only from its channel. */
+int __wrap_nl_subscribe_group(struct paxosnl *nl, const char *group)
 {
-	nl->subscribed = true;
-	return 0;
-}
-
-int __wrap_paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb, void *data)
-{
-	struct paxosnl_event reached = { PAXOS_CMD_BARRIER_NTF };
-	struct socket *s = (struct socket *)nl;
-	const struct node *node = node_of(nl);
-
-	if (nl->subscribed && s->announced != node->prefix)
-		cb(&(struct paxosnl_event){ PAXOS_CMD_DECIDED_NTF, .decided.group = "g" }, data);
-	s->announced = node->prefix;
-	if (s->cookie && overruns) {
-		overruns = false;
-		s->cookie = 0;
-		return -ENOBUFS;
-	}
-	if (s->cookie && !node->cut && !node->deaf) {
-		reached.barrier = (struct paxosnl_barrier){ "g", s->cookie, decided };
-		cb(&reached, data);
-		s->cookie = 0;
-	}
-	return 0;
+	abort();
 }
 
 int __wrap_paxosnl_barrier_begin(struct paxosnl *nl, const char *group, uint64_t cookie)
 {
-	if (refusal == -ENOENT)
-		return refusal;
-	if (refusal == -EAGAIN)
-		return nl_error(nl, refusal, "the kernel has refused");
-	((struct socket *)nl)->cookie = cookie;
-	return 0;
+	abort();
 }
 
-int __wrap_paxosnl_barrier_del(struct paxosnl *nl, const char *group, uint64_t cookie)
+int __wrap_paxosnl_event_read(struct paxosnl *nl, int timeout, paxosnl_event_cb cb, void *data)
 {
-	((struct socket *)nl)->cookie = 0;
 	return 0;
 }
 
@@ -281,8 +251,8 @@ int __wrap_paxosnl_channel_open(struct paxosnl *nl, const char *name, struct pax
 int __wrap_paxosnl_channel_open_rights(struct paxosnl *nl, const char *name, uint32_t rights,
 				       struct paxosnl_channel **chp)
 {
-	if (!reads || refusal == -ENOENT)
-		return reads ? refusal : -EINVAL;
+	if (opening)
+		return nl_error(nl, opening, "the kernel has opened no channel");
 	__wrap_paxosnl_channel_open(nl, name, chp);
 	(*chp)->identity = identity;
 	(*chp)->boot = boot;
@@ -313,8 +283,15 @@ static void channel_status(struct paxosnl_channel *ch, struct paxos_channel_stat
 	};
 }
 
+static uint32_t skimmed_length(const struct paxosnl_entry *e)
+{
+	if (e->kind == PAXOS_KIND_TOPIC && e->length)
+		return MIN(e->length, 1u + *(const uint8_t *)e->value);
+	return e->kind == PAXOS_KIND_VALUE ? 0 : e->length;
+}
+
 /* Return few entries, so that the library has to read again. */
-static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r)
+static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r, bool skims)
 {
 	r->prefix = ch->node->prefix;
 	r->trim = trim;
@@ -326,13 +303,14 @@ static int channel_read(struct paxosnl_channel *ch, struct paxos_channel_read *r
 	     r->from + r->n_entries <= r->prefix; r->n_entries++, dumped++) {
 		struct paxos_channel_entry *to = (void *)(uintptr_t)(r->entries + r->used);
 		const struct paxosnl_entry *e = &entries[r->from + r->n_entries];
+		const uint32_t length = skims ? skimmed_length(e) : e->length;
 
 		*to = (struct paxos_channel_entry){
 			sizeof(*to), (uint16_t)e->kind, e->length, e->instance, e->previous,
 			e->client, e->sequence, .hash = e->hash,
 		};
-		memcpy(to + 1, e->value, e->length);
-		r->used += (uint32_t)sizeof(*to) + (e->length + 7) / 8 * 8;
+		memcpy(to + 1, e->value, length);
+		r->used += (uint32_t)sizeof(*to) + (length + 7) / 8 * 8;
 	}
 	return 0;
 }
@@ -355,37 +333,51 @@ static int channel_turn(struct paxosnl_channel *ch, struct paxos_channel_turn *t
 		t->barrier = ++ch->barriers;
 	channel_status(ch, &t->status);
 	t->status.flags = flags;
+	t->roster.leader = LEADER;
 	ms += t->timeout && !t->failed && !t->enter.n_runs &&
 	      !(t->status.state & PAXOS_CHANNEL_NEWS);
-	if (t->parts & PAXOS_TURN_READ && channel_read(ch, &t->read))
+	if (t->parts & PAXOS_TURN_READ && channel_read(ch, &t->read, false))
 		t->failed |= PAXOS_TURN_READ;
+	return 0;
+}
+
+static int channel_barrier(struct paxosnl_channel *ch, struct paxos_channel_barrier *b)
+{
+	if (!b->number && has_all_barriers(ch))
+		return -EAGAIN;
+	if (b->number)
+		ch->dropped = b->number;
+	else
+		b->number = ++ch->barriers;
 	return 0;
 }
 
 int __wrap_paxosnl_channel_call(struct paxosnl_channel *ch, unsigned int request, void *call)
 {
-	struct paxos_channel_barrier *b = call;
-
 	if (ch->identity != identity || ch->boot != boot)
 		return -ENODEV;
 	if (!ch->node->cut && !ch->node->deaf)
 		ch->node->prefix = decided;
-	if (request == PAXOS_CHANNEL_TURN && has_turns)
-		return channel_turn(ch, call);
-	/* Otherwise this kernel is release 0.2. */
-	if (request >= PAXOS_CHANNEL_SKIM)
-		return -ENOTTY;
-	if (request == PAXOS_CHANNEL_READ)
-		return channel_read(ch, call);
-	if (request == PAXOS_CHANNEL_STATUS)
+	switch (request) {
+	case PAXOS_CHANNEL_TURN:
+		return has_turns ? channel_turn(ch, call) : -EFAULT;
+	case PAXOS_CHANNEL_READ:
+	case PAXOS_CHANNEL_SKIM:
+		return channel_read(ch, call, request == PAXOS_CHANNEL_SKIM);
+	case PAXOS_CHANNEL_STATUS:
 		channel_status(ch, call);
-	else if (!b->number && has_all_barriers(ch))
-		return -EAGAIN;
-	else if (!b->number)
-		b->number = ++ch->barriers;
-	else
-		ch->dropped = b->number;
-	return 0;
+		return 0;
+	case PAXOS_CHANNEL_BARRIER:
+		return channel_barrier(ch, call);
+	case PAXOS_CHANNEL_ROSTER:
+		((struct paxos_channel_roster *)call)->leader = LEADER;
+		return 0;
+	case PAXOS_CHANNEL_JOURNAL:
+		((struct paxos_channel_journal *)call)->origin = 1u + identity;
+		return 0;
+	default:
+		abort();
+	}
 }
 
 void __wrap_paxosnl_channel_close(struct paxosnl_channel *ch)
@@ -481,6 +473,7 @@ static void begin(void)
 	log_used = 0;
 	ms = 0;
 	refusal = 0;
+	opening = 0;
 	repeats = false;
 	policy = PAXOS_TRIM_MANUAL;
 	for (i = 0; i < NODES; i++) {
@@ -710,11 +703,28 @@ static void sync_waits_for_the_leader_and_for_the_application(void)
 	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && strstr(at(1)->last.why, "3001"));
 }
 
-static void barrier_whose_event_is_lost_is_repeated(void)
+static void follower_goes_on_soon_after_its_group_is_back(void)
 {
 	begin();
-	overruns = true;
-	check(!paxosnl_log_sync(at(0)) && !overruns);
+	check(!paxosnl_log_sync(follow(1, NULL, 0)));
+	boot++;
+	opening = -ENOENT;
+	pass(100, 2, 0);
+	check(!at(1)->nl->watch && paxosnl_log_wait_time(at(1)) <= 20);
+	check(!paxosnl_log_run(at(1), 0) && paxosnl_log_wait_time(at(1)) > 0);
+	opening = 0;
+	decide_bytes(PAXOS_KIND_VALUE, 5, 1, "a");
+	pass(21, 2, 0);
+	check(!strcmp(applied, "a") && paxosnl_log_wait_time(at(1)) > 20);
+}
+
+static void barrier_is_refused_only_while_the_group_is_missing(void)
+{
+	begin();
+	opening = -ENOENT;
+	check(paxosnl_log_sync(at(0)) && errno == ENOENT);
+	opening = 0;
+	check(!paxosnl_log_sync(at(0)));
 }
 
 static void application_never_misses_a_trimmed_value_silently(void)
@@ -1171,8 +1181,9 @@ static void barrier_that_is_put_off_says_why(void)
 	refusal = -EAGAIN;
 	check(paxosnl_log_sync(at(0)) == PAXOSNL_NOT_KNOWN && errno == ETIMEDOUT);
 	check(!strstr(paxosnl_log_error(at(0)), "no leader"));
-	/* The library takes the text of a channel from a field that the simulated one lacks. */
-	check(reads || strstr(paxosnl_log_error(at(0)), "the kernel has refused"));
+	opening = -EMFILE;
+	check(paxosnl_log_sync(at(1)) == PAXOSNL_NOT_KNOWN && errno == ETIMEDOUT);
+	check(strstr(paxosnl_log_error(at(1)), "opened no channel"));
 }
 
 static void wrong_service_is_refused(void)
@@ -2060,19 +2071,17 @@ static void failed_application_gives_up_its_claims(void)
 	check(ms >= promised && holds(1, later));
 }
 
-static void old_module_tells_no_leader(void)
+static void info_tells_the_leader(void)
 {
 	struct paxosnl_info info = { sizeof(info) - 1 };
-	uint64_t recovery;
+	uint64_t recovery = 1;
 
 	begin();
 	check(paxosnl_log_info(at(0), &info) == PAXOSNL_FAILED && errno == EINVAL);
 	check(paxosnl_log_recovery(at(0), &recovery) == PAXOSNL_FAILED && errno == EINVAL);
 	info.size++;
-	check(paxosnl_log_info(at(0), &info) == PAXOSNL_REFUSED && errno == EOPNOTSUPP);
-	check(paxosnl_log_recovery(follow(0, NULL, 0), &recovery) && errno == EOPNOTSUPP);
-	check(strstr(paxosnl_log_error(at(0)), "load 0.3"));
-	check(!paxosnl_log_execute(at(0), NULL, "a", 1, NULL, NULL) && !strcmp(applied, "a"));
+	check(!paxosnl_log_info(at(0), &info) && info.leader == LEADER);
+	check(!paxosnl_log_recovery(follow(0, NULL, 0), &recovery) && !recovery);
 }
 
 static void idle_holder_wakes_for_its_renewal(void)
@@ -2256,7 +2265,7 @@ static void barrier_of_a_deleted_group_is_not_known(void)
 	check(!paxosnl_log_barrier(at(0), keep_status, &status));
 	pass(10, 1, 0);
 	identity++;
-	refusal = -ENOENT;
+	opening = -ENOENT;
 	pass(4 * TTL, 1, 0);
 	check(status == PAXOSNL_NOT_KNOWN);
 }
@@ -2524,10 +2533,10 @@ static void run_all(void)
 	run(holder_learns_of_its_expiry_from_a_snapshot);
 	run(each_lock_is_renewed_at_its_own_time);
 	run(decision_does_not_end_a_barrier);
-	if (reads) {
-		run(barrier_outlasts_the_timeout_of_another);
-		run(refused_barrier_begins_when_another_is_reached);
-	}
+	run(barrier_outlasts_the_timeout_of_another);
+	run(refused_barrier_begins_when_another_is_reached);
+	run(barrier_is_refused_only_while_the_group_is_missing);
+	run(follower_goes_on_soon_after_its_group_is_back);
 	run(barrier_of_a_deleted_group_is_not_known);
 	run(holder_whose_claim_has_another_token_loses_the_lock);
 	run(waiter_that_has_expired_joins_again);
@@ -2548,17 +2557,13 @@ static void run_all(void)
 	run(release_without_a_claim_delays_no_flush);
 	run(failed_application_repeats_its_withdrawal);
 	run(failed_application_gives_up_its_claims);
-	run(old_module_tells_no_leader);
+	run(info_tells_the_leader);
 }
 
 int main(void)
 {
 	if (!mkdtemp(root) || setenv("PAXOS_STATE_DIR", root, 1) || sem_init(&may_save, 0, 0))
 		return 2;
-	run_all();
-	run(barrier_whose_event_is_lost_is_repeated);
-	puts("# with channels that read");
-	reads = true;
 	run_all();
 	puts("# with turns");
 	has_turns = true;

@@ -26,7 +26,7 @@ int __wrap_nl_talk(struct paxosnl *handle, struct nlmsghdr *nlh, nl_cb cb, void 
 	requests++;
 	if (head->cmd != PAXOS_CMD_GROUP_GET)
 		return 0;
-	/* Like a module before 0.8, answer without the attribute "scrub". */
+	mnl_attr_put_u32(nlh, PAXOS_A_GROUP_SCRUB, 0);
 	mnl_attr_put_u32(nlh, PAXOS_A_GROUP_NODE, 1);
 	return cb(handle, nlh, data);
 }
@@ -86,13 +86,13 @@ static void encrypt_beyond_the_size_is_not_sent(void)
 	check(!paxosnl_group_set_path(&nl, &group, &path) && length > bare);
 }
 
-static void path_of_an_old_module_can_be_set_again(void)
+static void scrub_that_is_off_stays_off(void)
 {
 	struct paxosnl_path path = { .size = sizeof(path) };
 	struct paxosnl_group got;
 
 	check(!paxosnl_group_get(&nl, "g", &got) && !paxosnl_group_path(&nl, &path));
-	check(!path.scrub && path_scrub_interval(&path) == PAXOS_SCRUB_DEFAULT);
+	check(path.scrub == PAXOSNL_PATH_NO_SCRUB && !path_scrub_interval(&path));
 }
 
 int main(void)
@@ -102,6 +102,6 @@ int main(void)
 	run(unknown_setting_is_refused_unless_zero);
 	run(public_address_beyond_the_size_is_not_sent);
 	run(encrypt_beyond_the_size_is_not_sent);
-	run(path_of_an_old_module_can_be_set_again);
+	run(scrub_that_is_off_stays_off);
 	return finish();
 }

@@ -115,7 +115,7 @@ static enum paxosnl_status log_follow(struct paxosnl_log *log,
 				      const struct paxosnl_application *app,
 				      const struct paxosnl_service *service, void *data)
 {
-	enum paxosnl_status status = log_may_use(log) ? : log_check_topic(log, app->topic);
+	const enum paxosnl_status status = log_may_use(log) ? : log_check_topic(log, app->topic);
 	const bool saves = app->save || (service && service->save);
 
 	if (status)
@@ -134,18 +134,18 @@ static enum paxosnl_status log_follow(struct paxosnl_log *log,
 	if (!app->apply || (app->save && !app->load) || (app->from && app->load))
 		return log_fail(log, EINVAL,
 				"an application needs apply, save needs load, and load excludes from");
-	status = log_subscribe(log);
-	if (!status && reader_open(&log->reader, log->nl, log->group, app, data))
+	log_subscribe(log);
+	if (reader_open(&log->reader, log->nl, log->group, app, data))
 		return log_fail(log, ENOMEM, NULL);
-	if (!status && service)
+	if (service)
 		reader_serve(log->reader, service);
-	if (!status && saves && admit_begin(log)) {
+	if (saves && admit_begin(log)) {
 		reader_close(log->reader);
 		log->reader = NULL;
 		return log_fail(log, ENOMEM, NULL);
 	}
 	log_arm(log);
-	return status;
+	return PAXOSNL_OK;
 }
 
 enum paxosnl_status paxosnl_log_follow(struct paxosnl_log *log,

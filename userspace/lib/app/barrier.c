@@ -2,37 +2,31 @@
 /* The barriers of a handle, which let a program read the latest state. */
 #include <errno.h>
 #include <stdlib.h>
-#include <sys/random.h>
 
 #include "barrier.h"
 #include "handle.h"
-#include "netlink/access.h"
 #include "netlink/nl.h"
 #include "netlink/watch.h"
 
 #define BARRIER_PAUSE	2000	/* microseconds until the next attempt if the kernel has no room */
 
-/* Each attempt needs a new cookie, because the event for an earlier attempt may still arrive. */
 static int log_begin_barrier(struct paxosnl_log *log, struct log_barrier *b)
 {
-	struct paxosnl_group g;
 	int rc;
 
 	if (b->begun || nl_now() < b->begin_at)
 		return 0;
 	b->cookie = 0;
-	if (log->nl->watch)
+	/* The group may be back since the last attempt to open the watch. */
+	rc = log->nl->watch ? 0 : log_open_watch(log);
+	if (!rc)
 		rc = watch_barrier(log->nl, &b->cookie);
-	else if (nl_mode(log->nl)->served)
-		rc = paxosnl_group_get(log->nl, log->group, &g) ? : -EAGAIN;
-	else if (getrandom(&b->cookie, sizeof(b->cookie), 0) < 0)
-		rc = nl_error(log->nl, -errno, NULL);
-	else
-		rc = paxosnl_barrier_begin(log->nl, log->group, b->cookie);
 	b->begun = !rc;
 	log->deferred.status = PAXOSNL_OK;
-	if (rc == -EAGAIN && (log->nl->watch || !nl_mode(log->nl)->served))
+	if (rc == -EAGAIN || rc == -EMFILE) {
 		failure_of(&log->deferred, log->nl, rc);
+		rc = -EAGAIN;
+	}
 	/* A barrier that has begun waits out a restart of its group. */
 	if (b->dropped && (rc == -ENOENT || rc == -ENOMEDIUM))
 		rc = -EAGAIN;
@@ -52,10 +46,7 @@ static void log_drop_barrier(struct paxosnl_log *log, struct log_barrier *b)
 	for (other = log->barriers; other; other = other->next)
 		if (other->begun && other->cookie == b->cookie)
 			return;
-	if (log->nl->watch)
-		watch_barrier(log->nl, &b->cookie);
-	else
-		paxosnl_barrier_del(log->nl, log->group, b->cookie);
+	watch_barrier(log->nl, &b->cookie);
 }
 
 /*
@@ -126,23 +117,13 @@ void log_step_barriers(struct paxosnl_log *log)
 	}
 }
 
-/* Begin the waiting barriers again, because their results may not arrive. */
+/* Begin the waiting barriers again, because their watch has ended. */
 void log_repeat_barriers(struct paxosnl_log *log)
 {
 	struct log_barrier *b;
 
 	for (b = log->barriers; b; b = b->next)
 		log_drop_barrier(log, b);
-}
-
-/* Does a barrier wait for its netlink event? */
-bool log_awaits_event(const struct paxosnl_log *log)
-{
-	const struct log_barrier *b = log->barriers;
-
-	while (b && (!b->begun || b->reached))
-		b = b->next;
-	return b;
 }
 
 /* A channel has few barriers, so all that have not begun share one. */

@@ -8,7 +8,7 @@
 /**
  * struct log_barrier - a call of paxosnl_log_barrier()
  * @next: the next barrier of the handle
- * @cookie: number that identifies the barrier in the kernel
+ * @cookie: number that identifies the barrier in the watch
  * @deadline: time to give up the barrier
  * @begun: the kernel has the barrier
  * @begin_at: time at which the handle next tries to give the barrier to the kernel
@@ -35,7 +35,6 @@ struct log_barrier {
 
 void log_step_barriers(struct paxosnl_log *log);
 void log_repeat_barriers(struct paxosnl_log *log);
-bool log_awaits_event(const struct paxosnl_log *log);
 void log_share_barrier(struct paxosnl_log *log);
 void log_number_barriers(struct paxosnl_log *log, uint64_t number);
 

@@ -103,9 +103,6 @@ static bool errand_transfer(struct paxosnl_log *log, struct errand *e, struct fa
 	if (rc)
 		failure_set(f, PAXOSNL_NOT_KNOWN, ETIMEDOUT,
 			    "the service has not told the result of the transfer");
-	else if (reply.error == EOPNOTSUPP)
-		failure_set(f, PAXOSNL_REFUSED, EOPNOTSUPP,
-			    "the service is too old to transfer leadership: upgrade and restart it");
 	else if (reply.error)
 		failure_of(f, log->nl, access_result(log->nl, 0, &reply));
 	if (f->error == ETIMEDOUT)

@@ -197,7 +197,6 @@ void paxosnl_log_close(struct paxosnl_log *log)
 	locks_free(log);
 	owner_close(&log->owner);
 	paxosnl_sessions_close(log->view.sessions);
-	paxosnl_close(log->events);
 	if (log->nl)
 		watch_close(log->nl);
 	paxosnl_close(log->nl);

@@ -41,7 +41,6 @@ STAILQ_HEAD(command_list, command);
  * @owner: tells whether another process has used the handle
  * @reads_only: the handle was made from a channel without the right to submit
  * @follows: the handle reads new log entries
- * @events: the socket for events about them; NULL unless the handle follows without a watch
  * @group_id: id of the group
  * @node: id of this node
  * @values: the writer (see writer.h) that submits the program's values
@@ -79,7 +78,7 @@ STAILQ_HEAD(command_list, command);
  * @unreleased: its closed locks whose release waits for values, and is not submitted yet
  * @upsets: &view.upsets when the resting locks were last looked at
  * @releases: number of closed locks whose release has no result yet
- * @look_at: time of the next read of the log, even if no event arrives
+ * @look_at: time of the next read of the log, even if the watch has no news
  * @busy: callbacks may be running
  * @epoll: the set that has the handle's descriptors, -1 = none
  * @epoll_data: the data of their events
@@ -94,7 +93,6 @@ struct paxosnl_log {
 	struct owner owner;
 	bool reads_only;
 	bool follows;
-	struct paxosnl *events;
 	uint32_t group_id;
 	uint32_t node;
 	struct writer values;
@@ -162,8 +160,9 @@ static inline enum paxosnl_status log_check_topic(struct paxosnl_log *log, const
 
 /* loop.c */
 
-enum paxosnl_status log_subscribe(struct paxosnl_log *log);
-enum paxosnl_status log_watch_locks(struct paxosnl_log *log);
+void log_subscribe(struct paxosnl_log *log);
+void log_watch_locks(struct paxosnl_log *log);
+int log_open_watch(struct paxosnl_log *log);
 void log_arm(struct paxosnl_log *log);
 int log_turn(struct paxosnl_log *log, uint64_t until);
 int log_choose_turn(struct paxosnl_log *log, uint64_t until, bool blocks);

@@ -64,8 +64,12 @@ enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_inf
 
 	if (size < sizeof(*info))
 		return log_fail(log, EINVAL, "invalid size: expected sizeof(struct paxosnl_info)");
-	status = log_may_use(log) ? : (log->follows ? PAXOSNL_OK : log_subscribe(log)) ? :
-		 info_get(log, &roster);
+	status = log_may_use(log);
+	if (status)
+		return status;
+	if (!log->follows)
+		log_subscribe(log);
+	status = info_get(log, &roster);
 	if (status)
 		return status;
 	memset(info, 0, size);

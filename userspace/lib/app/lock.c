@@ -459,9 +459,10 @@ static enum paxosnl_status lock_open(struct paxosnl_log *log, const char *name, 
 		return log_fail(log, EINVAL, "invalid time to live: expected at least 100 ms");
 	if (log->reader && log->reader->broken)
 		return log_fail(log, -log->reader->broken, log->stuck.why);
-	status = log_may_submit(log) ? : log_watch_locks(log);
+	status = log_may_submit(log);
 	if (status)
 		return status;
+	log_watch_locks(log);
 	lock = calloc(1, sizeof(*lock));
 	if (!lock || getrandom(&lock->own.owner, sizeof(lock->own.owner), 0) < 0) {
 		free(lock);

@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
-#include <string.h>
 #include <sys/epoll.h>
 #include <sys/param.h>
 #include <sys/timerfd.h>
@@ -34,13 +33,11 @@ static uint64_t log_wake(const struct paxosnl_log *log)
 	uint64_t wake = MIN(writer_wake(&log->values), writer_wake(&log->requests));
 	const struct log_barrier *b;
 
-	/*
-	 * While the library waits for the reply to a request, it may read events from the socket
-	 * and queue them in @log->nl. poll() does not report these events. So the next step is due
-	 * at once if there are such events, or if events were lost.
-	 */
-	if (log->nl->events || log->nl->overrun || watch_has_ended(log->nl))
+	if (watch_has_ended(log->nl))
 		return 0;
+	/* Nothing announces that a missing group is back. */
+	if (!log->nl->watch && log->follows)
+		wake = MIN(wake, log->nl->watch_at);
 	for (b = log->barriers; b; b = b->next)
 		wake = MIN(wake, b->begun ? b->deadline : b->begin_at);
 	if (log->errands)
@@ -74,28 +71,6 @@ void log_arm(struct paxosnl_log *log)
 	timerfd_settime(log->timer, TFD_TIMER_ABSTIME, &at, NULL);
 }
 
-static int log_event_cb(const struct paxosnl_event *event, void *data)
-{
-	struct paxosnl_log *log = data;
-	const char *group = NULL;
-	struct log_barrier *b;
-
-	if (event->type == PAXOS_CMD_DECIDED_NTF)
-		group = event->decided.group;
-	if (event->type == PAXOS_CMD_GROUP_NTF || event->type == PAXOS_CMD_GROUP_DEL_NTF)
-		group = event->group.name;
-	if (group && !strcmp(group, log->group))
-		log->look_at = 0;
-	for (b = log->barriers; b && event->type == PAXOS_CMD_BARRIER_NTF; b = b->next) {
-		if (b->cookie != event->barrier.cookie)
-			continue;
-		b->reached = true;
-		b->instance = event->barrier.instance;
-		log->look_at = 0;
-	}
-	return 0;
-}
-
 static bool log_step_view(struct paxosnl_log *log)
 {
 	const int rc = view_step(&log->view, log->nl, log->group);
@@ -113,12 +88,6 @@ static int log_watch_fd(struct paxosnl_log *log, int fd)
 	return log->epoll >= 0 && fd >= 0 && epoll_ctl(log->epoll, EPOLL_CTL_ADD, fd, &event);
 }
 
-/* Get the descriptor that is readable when the group has changed, -1 = none. */
-static int log_news_fd(const struct paxosnl_log *log)
-{
-	return log->events ? paxosnl_fd(log->events) : watch_fd(log->nl);
-}
-
 /* Closing a descriptor does not remove it from the set if a child process still has it open. */
 static void log_unwatch_fd(struct paxosnl_log *log, int fd)
 {
@@ -126,56 +95,33 @@ static void log_unwatch_fd(struct paxosnl_log *log, int fd)
 		epoll_ctl(log->epoll, EPOLL_CTL_DEL, fd, NULL);
 }
 
-/* Subscribe to the events about new log entries. */
-static void log_listen(struct paxosnl_log *log, struct failure *f)
-{
-	struct paxosnl *events;
-	int rc = nl_need_socket(log->nl);
-
-	if (rc) {
-		failure_of(f, log->nl, rc);
-		return;
-	}
-	rc = nl_open_like(log->nl, &events);
-	if (rc)
-		return failure_set(f, PAXOSNL_FAILED, -rc, "%s", strerror(-rc));
-	rc = nl_subscribe_group(events, log->group, true);
-	if (!rc && log_watch_fd(log, paxosnl_fd(events)))
-		rc = nl_error(events, -errno, NULL);
-	if (rc) {
-		failure_of(f, events, rc);
-		paxosnl_close(events);
-		return;
-	}
-	log->events = events;
-}
-
-/* The group is gone. If the subscription fails, the handle still looks for it at intervals. */
+/* The group was stopped or deleted. */
 static void log_end_watch(struct paxosnl_log *log)
 {
-	struct failure ignored;
-
 	log_repeat_barriers(log);
 	log_unwatch_fd(log, watch_fd(log->nl));
 	watch_close(log->nl);
-	if (log->follows)
-		log_listen(log, &ignored);
 	log->look_at = 0;
 }
 
-/* Replace the events by a watch, if the module and the group allow that. */
-static void log_begin_watch(struct paxosnl_log *log)
+/* The handle must have no watch. Returns 0 or a negative errno. */
+int log_open_watch(struct paxosnl_log *log)
 {
-	if (!(log->follows || log->barriers || log->values.count) ||
-	    watch_open(log->nl, log->group, 0))
-		return;
+	const int rc = watch_open(log->nl, log->group, 0);
+
+	if (rc)
+		return rc;
 	if (log_watch_fd(log, watch_fd(log->nl)))
-		return watch_close(log->nl);
-	if (log->events)
-		log_unwatch_fd(log, paxosnl_fd(log->events));
-	paxosnl_close(log->events);
-	log->events = NULL;
+		return watch_fail(log->nl,
+				  nl_errorf(log->nl, -errno, "cannot watch the channel: %m"));
 	log->look_at = 0;
+	return 0;
+}
+
+static bool log_wants_watch(const struct paxosnl_log *log)
+{
+	return (log->follows || log->barriers || log->values.count) &&
+	       nl_now() >= log->nl->watch_at;
 }
 
 static uint32_t log_status_flags(const struct paxosnl_log *log)
@@ -226,11 +172,18 @@ static void log_step_writer(struct paxosnl_log *log, struct writer *w, bool read
 		writer_step(w);
 }
 
+static int log_drop_event(const struct paxosnl_event *event, void *data)
+{
+	(void)event;
+	(void)data;
+	return 0;
+}
+
+/* The socket gets only the completions of closes, whose results the handle reads from the log. */
 static void log_read_socket(struct paxosnl_log *log, bool readable)
 {
-	if ((readable || log->nl->events || log->nl->overrun) &&
-	    paxosnl_event_read(log->nl, 0, log_event_cb, log) == -ENOBUFS)
-		log_repeat_barriers(log);
+	if (readable || log->nl->events)
+		paxosnl_event_read(log->nl, 0, log_drop_event, NULL);
 }
 
 static void log_begin_step(struct paxosnl_log *log)
@@ -276,28 +229,26 @@ static void log_step(struct paxosnl_log *log, const struct pollfd fds[FDS])
 	log_begin_step(log);
 	if (watch_has_ended(log->nl))
 		log_end_watch(log);
-	if (!log->nl->watch && !log_awaits_event(log))
-		log_begin_watch(log);
-	/*
-	 * Read the events or the news first, and read the log afterwards. If an entry is decided
-	 * after the log was read, the descriptor is then readable and wakes the program.
-	 */
-	if (log->events && paxosnl_event_read(log->events, 0, log_event_cb, log))
-		log->look_at = 0;
-	log_read_socket(log, fds[FD_SOCKET].revents || !log->nl->watch);
+	if (!log->nl->watch && log_wants_watch(log))
+		log_open_watch(log);
+	log_read_socket(log, fds[FD_SOCKET].revents);
 	log_step_writer(log, &log->requests, fds[FD_REQUESTS].revents);
 	log_step_writer(log, &log->values, fds[FD_VALUES].revents);
+	/*
+	 * Clear the news first, and read the log afterwards. If an entry is decided after the log
+	 * was read, the descriptor is then readable and wakes the program.
+	 */
 	if (log->nl->watch)
 		log_read_news(log, &status);
 	log_end_step(log);
 }
 
-/* A turn of single calls, which works in each state and with each module. */
+/* A turn of single calls, which works in each state. */
 static int log_turn_singly(struct paxosnl_log *log, uint64_t until)
 {
 	struct pollfd fds[FDS] = {
 		[FD_SOCKET] = { paxosnl_fd(log->nl), POLLIN },
-		[FD_NEWS] = { log_news_fd(log), POLLIN },
+		[FD_NEWS] = { watch_fd(log->nl), POLLIN },
 		[FD_VALUES] = { writer_fd(&log->values), POLLIN },
 		[FD_REQUESTS] = { writer_fd(&log->requests), POLLIN },
 	};
@@ -435,7 +386,7 @@ void log_close_fd(struct paxosnl_log *log)
 	/* The program's set outlasts the handle. A child must leave it as its parent needs it. */
 	if (log->lender && log->lender == getpid()) {
 		log_unwatch_fd(log, paxosnl_fd(log->nl));
-		log_unwatch_fd(log, log_news_fd(log));
+		log_unwatch_fd(log, watch_fd(log->nl));
 		log_unwatch_fd(log, writer_fd(&log->values));
 		log_unwatch_fd(log, writer_fd(&log->requests));
 	}
@@ -461,7 +412,7 @@ static enum paxosnl_status log_fill_epoll(struct paxosnl_log *log, int epoll, vo
 	log->requests.epoll_data = data;
 	log->armed = UINT64_MAX;
 	if (epoll < 0 || log_watch_fd(log, log->timer) ||
-	    log_watch_fd(log, paxosnl_fd(log->nl)) || log_watch_fd(log, log_news_fd(log)) ||
+	    log_watch_fd(log, paxosnl_fd(log->nl)) || log_watch_fd(log, watch_fd(log->nl)) ||
 	    writer_watch(&log->values, epoll) || writer_watch(&log->requests, epoll)) {
 		error = errno;
 		log_close_fd(log);
@@ -505,26 +456,18 @@ int paxosnl_log_wait_time(const struct paxosnl_log *log)
  * Read new log entries from now on. A handle that only writes never calls this function, so the
  * values of other programs do not wake such a handle.
  */
-enum paxosnl_status log_subscribe(struct paxosnl_log *log)
+void log_subscribe(struct paxosnl_log *log)
 {
 	log->look_at = 0;
-	if (!log->events && !log->nl->watch && !nl_mode(log->nl)->served) {
-		log_listen(log, &log->last);
-		if (!log->events)
-			return log_return(log, &log->last);
-	}
 	log->follows = true;
-	return PAXOSNL_OK;
 }
 
 /* Keep the claims up to date from now on. */
-enum paxosnl_status log_watch_locks(struct paxosnl_log *log)
+void log_watch_locks(struct paxosnl_log *log)
 {
-	const enum paxosnl_status status = log_subscribe(log);
-
-	log->watches |= !status;
+	log_subscribe(log);
+	log->watches = true;
 	log_arm(log);
-	return status;
 }
 
 static void log_show_cb(struct claim *claim, void *data)
@@ -537,12 +480,12 @@ static void log_show_cb(struct claim *claim, void *data)
 enum paxosnl_status paxosnl_log_claims_stale(struct paxosnl_log *log, paxosnl_claim_cb cb,
 					     void *data)
 {
-	enum paxosnl_status status = log_may_wait(log);
+	const enum paxosnl_status status = log_may_wait(log);
 
-	if (!status && !log->watches)
-		status = log_watch_locks(log);
 	if (status)
 		return status;
+	if (!log->watches)
+		log_watch_locks(log);
 	while (log_step_view(log))
 		continue;
 	log->busy = true;

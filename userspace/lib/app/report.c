@@ -15,7 +15,6 @@
 #include "snapshot/condition.h"
 
 #define REPORT_LOOK	500000		/* microseconds between two looks at the slot */
-#define REFUSED_PAUSE	10000000	/* until a service that has refused is asked again */
 #define ALIVE_PAUSE	1000000		/* between two signs of life that are passed on */
 #define VERDICT_WAIT	1000		/* ms for the service's reply to a handle's first report */
 
@@ -25,7 +24,7 @@ struct report {
 	bool watched;		/* the program calls paxosnl_log_alive() */
 	bool served;		/* the slot is a connection to the service */
 	bool is_new;		/* no reply of the service has come, and none was awaited */
-	bool takes_scrub;	/* the service on this connection knows PAXOS_ACCESS_SCRUB */
+	bool is_accepted;	/* the service has accepted a report on this connection */
 	struct paxos_channel_scrub plan;	/* the last that the module has told */
 	struct failure refusal;	/* why the report was not taken; the status 0 = no such reason */
 
@@ -81,14 +80,14 @@ static void report_put_vitals(struct paxos_access_request *request, const struct
 	memcpy(request->identity, &out, sizeof(out));
 }
 
-/* A group may start again, and a service before 0.4 ignores reports. Neither is a refusal. */
+/* A missing group may start again, so that is no refusal. */
 static void report_take_reply(struct report *r, const struct paxos_access_reply *reply)
 {
 	const int error = (int)reply->error;
 
 	r->is_new = false;
-	r->takes_scrub = !error && reply->number & PAXOS_ACCESS_TAKES_SCRUB;
-	if (!error || error == ENOENT || error == EOPNOTSUPP)
+	r->is_accepted = !error;
+	if (!error || error == ENOENT)
 		r->refusal.status = PAXOSNL_OK;
 	else
 		failure_set(&r->refusal, PAXOSNL_FAILED, error, "%.*s", (int)sizeof(reply->why),
@@ -118,15 +117,15 @@ static void report_send_scrub(struct report *r)
 	struct paxos_access_request request = { PAXOS_ACCESS_VERSION, PAXOS_ACCESS_SCRUB };
 	const struct condition_scrub *scrub = &r->condition.scrub;
 
-	if (!r->takes_scrub || !memcmp(scrub, &r->slot.shown.scrub, sizeof(*scrub)))
+	if (!r->is_accepted || !memcmp(scrub, &r->slot.shown.scrub, sizeof(*scrub)))
 		return;
 	memcpy(request.label, &scrub->progress, sizeof(scrub->progress));
 	if (!access_send(r->slot.fd, &request, sizeof(request), -1, 0))
 		r->slot.shown.scrub = *scrub;
 }
 
-/* It waits for no reply, because the service may hang. Returns the time until the next call. */
-static uint64_t report_send(struct paxosnl_log *log)
+/* It waits for no reply, because the service may hang. */
+static void report_send(struct paxosnl_log *log)
 {
 	struct paxos_access_request request = { PAXOS_ACCESS_VERSION, PAXOS_ACCESS_REPORT };
 	const struct condition *c = &log->report->condition;
@@ -151,14 +150,12 @@ static uint64_t report_send(struct paxosnl_log *log)
 	if (rc != -ETIMEDOUT || (!report_is_shown(log->report) &&
 				 access_send(slot->fd, &request, sizeof(request), -1, 0))) {
 		condition_release(slot);
-		slot->fd = reply.error == EOPNOTSUPP ? -1 :
-			   access_dial_best(log->nl->access, &request);
-		log->report->takes_scrub = false;
+		slot->fd = access_dial_best(log->nl->access, &request);
+		log->report->is_accepted = false;
 		slot->shown.scrub.telling = SCRUB_UNTOLD;
 	}
 	memcpy(&slot->shown, c, offsetof(struct condition, scrub));
 	report_send_scrub(log->report);
-	return reply.error == EOPNOTSUPP ? REFUSED_PAUSE : REPORT_LOOK;
 }
 
 void report_step(struct paxosnl_log *log)
@@ -167,11 +164,11 @@ void report_step(struct paxosnl_log *log)
 	struct store st;
 	int rc;
 
+	log->report_at = nl_now() + REPORT_LOOK;
 	if (r->served) {
-		log->report_at = nl_now() + report_send(log);
+		report_send(log);
 		return;
 	}
-	log->report_at = nl_now() + REPORT_LOOK;
 	r->refusal.status = PAXOSNL_OK;
 	/* The group may start again. */
 	if (store_init(&st, log->nl, log->group))

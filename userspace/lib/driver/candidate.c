@@ -220,7 +220,6 @@ static void candidate_place(struct paxosnl_candidate *c)
 	uint32_t to;
 
 	c->offer_at = now + PLACEMENT_PERIOD;
-	/* A module of an earlier release refuses the request. */
 	if (leader_offer(c->events, c->group, priority, c->places, c->placement.drain, &view))
 		return;
 	view.leads &= election_leads(&c->machine);
@@ -447,7 +446,7 @@ int paxosnl_candidate_open(struct paxosnl_candidate **cp, const char *group,
 		return rc;
 	}
 	*cp = c;
-	rc = nl_subscribe_group(c->events, c->group, false);
+	rc = nl_subscribe_group(c->events, c->group);
 	if (rc)
 		return candidate_fail(c, c->events, rc);
 	rc = candidate_allocate(c, priority);

@@ -10,8 +10,6 @@
 #define FLUSH_DUE	0.125
 #define STORE_DUE	0.0625
 
-#define OLD_PAUSE	10000000	/* microseconds until an older paxosd is asked again */
-
 /* Do the entries after @from, up to @to, take this fraction of the log's memory? */
 bool reader_fills(const struct reader *r, uint64_t from, uint64_t to, double fraction)
 {
@@ -44,11 +42,9 @@ bool flushed_is_due(const struct reader *r)
 static int flushed_note(struct reader *r, int rc)
 {
 	r->flushed.retry_at = rc ? nl_now() + 1000 * READER_LOOK : 0;
-	r->flushed.unsupported = rc == -EOPNOTSUPP && nl_mode(r->st.nl)->served;
 	if (rc == -EMEDIUMTYPE)
 		r->broken = rc;
-	if (r->flushed.unsupported || rc == -EAGAIN || rc == -ERANGE || rc == -EEXIST ||
-	    rc == -ENODATA)
+	if (rc == -EAGAIN || rc == -ERANGE || rc == -EEXIST || rc == -ENODATA)
 		return 0;
 	return rc;
 }
@@ -58,28 +54,13 @@ static bool flushed_pauses(const struct flushed *f)
 	return f->retry_at && nl_now() < f->retry_at;
 }
 
-/* A service of release 0.7 sets no snapshot aside, so only this handle refuses it. */
-static int flushed_tell_old_service(struct reader *r)
-{
-	struct flushed *f = &r->flushed;
-	struct snapshot s;
-
-	if (f->quarantine == PAXOSNL_STATE_DIVERGED && !f->retell_at && !store_find(&r->st, &s)) {
-		r->refused = snapshot_digest(&s);
-		snapshot_close(&s);
-	}
-	f->retell_at = nl_now() + OLD_PAUSE;
-	return store_withdraw_durable(&r->st, 0, &r->label);
-}
-
 /* Tell the node of the quarantine, if that is due. Returns an error that the program should see. */
 int flushed_tell_quarantine(struct reader *r)
 {
 	struct flushed *f = &r->flushed;
-	const bool is_due = !f->begun || (f->retell_at && nl_now() >= f->retell_at);
 	int rc;
 
-	if (!f->quarantine || !is_due || flushed_pauses(f))
+	if (!f->quarantine || f->begun || flushed_pauses(f))
 		return 0;
 	/* The group may be starting again. */
 	if (store_update(&r->st) || !r->st.group.has_identity)
@@ -89,11 +70,7 @@ int flushed_tell_quarantine(struct reader *r)
 	if (f->quarantine == PAXOSNL_STATE_DIVERGED)
 		r->saved = 0;
 	rc = store_quarantine_state(&r->st, f->quarantine, &r->label);
-	if (rc == -EOPNOTSUPP)
-		rc = flushed_tell_old_service(r);
-	else if (!rc)
-		f->retell_at = 0;
-	f->begun = !rc || rc == -EOPNOTSUPP;
+	f->begun = !rc;
 	return flushed_note(r, rc);
 }
 
@@ -107,7 +84,7 @@ int flushed_begin(struct reader *r)
 		flushed_tell_quarantine(r);
 		return r->broken;
 	}
-	if (f->begun || f->unsupported || flushed_pauses(f))
+	if (f->begun || flushed_pauses(f))
 		return 0;
 	rc = store_withdraw_durable(&r->st,
 				    f->withdrawn ? 0 : MAX(f->instance, r->service.instance),
@@ -191,7 +168,6 @@ void flushed_quarantine(struct reader *r, enum paxosnl_quarantine what)
 		saver_cancel(r->saver);
 	flushed_forget(r);
 	f->quarantine = what;
-	f->retell_at = 0;
 	f->retry_at = 0;
 }
 
@@ -215,7 +191,7 @@ static void flushed_keep_running(struct reader *r)
 	if (now < f->running_at || r->unadmitted || !f->begun || f->withdrawn || f->quarantine)
 		return;
 	rc = store_keep_running(&r->st, &f->running);
-	f->running_at = now + (rc == -EOPNOTSUPP ? OLD_PAUSE : 1000 * READER_LOOK / 2);
+	f->running_at = now + 1000 * READER_LOOK / 2;
 	if (rc == -ENODATA)
 		f->stored = 0;
 }

@@ -22,7 +22,7 @@ uint64_t lineage_kept(const struct paxos_channel_journal *j, uint64_t instance)
 	return instance;
 }
 
-/* Returns 0 if the module does not tell the origin. */
+/* Returns 0 if the origin is not known. */
 uint64_t lineage_at(const struct reader *r, uint64_t instance)
 {
 	const struct paxos_channel_journal *j = &r->lineage.log;
@@ -47,9 +47,7 @@ int lineage_learn(struct reader *r)
 	if ((!r->flushed.on && !l->given) ||
 	    (l->log.call.size && !memcmp(l->identity, identity, sizeof(l->identity))))
 		return 0;
-	rc = watch_journal(r->st.nl, r->st.name, &j);
-	if (!rc || rc == -EOPNOTSUPP)
-		rc = watch_group(r->st.nl, r->st.name, &after);
+	rc = watch_journal(r->st.nl, r->st.name, &j) ? : watch_group(r->st.nl, r->st.name, &after);
 	if (rc)
 		return rc;
 	if (memcmp(after.identity, identity, sizeof(after.identity)))

@@ -30,7 +30,7 @@
 #define LOAD_PAUSE	3000000
 #define SAVE_PAUSE_MAX	30000000
 
-/* A helper of 0.7 fetches a rejected snapshot again as soon as it is gone. In microseconds. */
+/* Microseconds until a bad snapshot that the node still has is rejected again. */
 #define REJECT_PAUSE	10000000
 
 #define NO_ROOM_TO_LOAD	"the application has no room to load the snapshot"
@@ -685,7 +685,7 @@ static int reader_learn_roster(struct reader *r)
 		return 0;
 	rc = watch_roster(r->st.nl, r->st.name, &roster);
 	if (rc)
-		return rc == -EOPNOTSUPP ? 0 : rc;
+		return rc;
 	reader_note_roster(r, &roster, r->st.group.prefix);
 	return 0;
 }

@@ -36,11 +36,9 @@ struct origin {
 /**
  * struct flushed - the durable position of a service; times are in microseconds
  * @on: the service has called paxosnl_log_durable()
- * @unsupported: the host's service is of a release without such positions
  * @begun: the node knows of no later position than the state has
  * @withdrawn: see paxosnl_log_withdraw()
  * @quarantine: PAXOSNL_STATE_DAMAGED or _DIVERGED, 0 = the state is usable
- * @retell_at: when to tell a service of release 0.7 of @quarantine again, 0 = never
  * @instance: the last report
  * @stored: the last one that the node has stored, 0 = none
  * @stored_at: time of the last attempt to store one
@@ -51,11 +49,9 @@ struct origin {
  */
 struct flushed {
 	bool on;
-	bool unsupported;
 	bool begun;
 	bool withdrawn;
 	enum paxosnl_quarantine quarantine;
-	uint64_t retell_at;
 	uint64_t instance;
 	uint64_t stored;
 	uint64_t stored_at;
@@ -209,7 +205,7 @@ static inline bool reader_saves(const struct reader *r)
 
 static inline bool reader_is_durable(const struct reader *r)
 {
-	return r->flushed.on && !r->flushed.unsupported;
+	return r->flushed.on;
 }
 
 /* See paxosnl_log_serve_streams(). */

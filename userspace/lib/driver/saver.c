@@ -160,7 +160,7 @@ static int saver_write(struct saver *s, const struct fixed *f)
 	return rc;
 }
 
-/* paxosd of release 0.3 takes the base only after the state. */
+/* If the base cannot be fixed first, the node takes it after the state. */
 static int saver_save(struct saver *s)
 {
 	int rc = s->durable ? store_fix_base(&s->st, s->instance, &s->label, &s->fixed) : 0;

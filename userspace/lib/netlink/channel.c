@@ -71,9 +71,7 @@ int channel_adopt(struct paxosnl *nl, int fd, struct paxos_channel_info *info)
 	if (rc == -ENODEV)
 		return channel_refused(nl, nl->source, rc);
 	if (rc || !info->rights)
-		return nl_errorf(nl, -ENOTTY,
-				 "descriptor %d is no channel, or the module is older than 0.2",
-				 fd);
+		return nl_errorf(nl, -ENOTTY, "descriptor %d is no channel", fd);
 	return 0;
 }
 
@@ -93,9 +91,7 @@ int channel_request(struct paxosnl *nl, const char *group, uint32_t rights)
 	int fd = -1;
 
 	mnl_attr_put_strz(nlh, PAXOS_A_CHANNEL_GROUP_NAME, group);
-	/* A module before 0.2 refuses the attribute. */
-	if (rights != PAXOS_CHANNEL_MAY_SUBMIT)
-		mnl_attr_put_u32(nlh, PAXOS_A_CHANNEL_RIGHTS, rights);
+	mnl_attr_put_u32(nlh, PAXOS_A_CHANNEL_RIGHTS, rights);
 	return nl_talk(nl, nlh, channel_cb, &fd) ? : fd;
 }
 

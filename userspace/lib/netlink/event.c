@@ -291,11 +291,10 @@ int paxosnl_subscribe(struct paxosnl *nl, const char *mcgrp)
 	return nl_error(nl, -ENOENT, "no such multicast group");
 }
 
-/* Subscribe to the events of @group, with @decided also to its entries. Others may still come. */
-int nl_subscribe_group(struct paxosnl *nl, const char *group, bool decided)
+/* Subscribe to the events of @group, without its entries. Those of others may still come. */
+int nl_subscribe_group(struct paxosnl *nl, const char *group)
 {
-	const int rc = (decided ? paxosnl_subscribe(nl, PAXOS_MCGRP_DECIDED) : 0) ? :
-		       paxosnl_subscribe(nl, PAXOS_MCGRP_EVENTS);
+	const int rc = paxosnl_subscribe(nl, PAXOS_MCGRP_EVENTS);
 
 	if (!rc && nl_mode(nl)->select_group)
 		nl_mode(nl)->select_group(nl, group);

@@ -2,7 +2,6 @@
 /* Requests that add, delete, change, initialise, trim or get a group. */
 #include <errno.h>
 #include <inttypes.h>
-#include <linux/genetlink.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -35,8 +34,7 @@ static void path_decode(const struct nlattr **tb, struct paxosnl_path *path)
 		   tb[PAXOS_A_GROUP_PUBLIC_IPV6], tb[PAXOS_A_GROUP_PUBLIC_PORT]);
 	path->encrypt = nl_u32(tb[PAXOS_A_GROUP_ENCRYPT]);
 	path->has_encrypt = tb[PAXOS_A_GROUP_ENCRYPT];
-	if (tb[PAXOS_A_GROUP_SCRUB])
-		path->scrub = nl_u32(tb[PAXOS_A_GROUP_SCRUB]) ? : PAXOSNL_PATH_NO_SCRUB;
+	path->scrub = nl_u32(tb[PAXOS_A_GROUP_SCRUB]) ? : PAXOSNL_PATH_NO_SCRUB;
 }
 
 static void journal_decode(const struct nlattr **tb, struct journal_health *j)
@@ -50,37 +48,6 @@ static void journal_decode(const struct nlattr **tb, struct journal_health *j)
 	j->completed = nl_u64(tb[PAXOS_A_GROUP_SCRUB_COMPLETED]);
 	j->unreadable = nl_u32(tb[PAXOS_A_GROUP_JOURNAL_UNREADABLE]);
 	j->repairs = nl_u32(tb[PAXOS_A_GROUP_JOURNAL_REPAIRS]);
-}
-
-/* A module before 0.4 sends only a text. The first words that fit count. */
-static uint32_t cause_of_text(const struct paxosnl_group *group)
-{
-	static const struct {
-		const char *words;
-		enum paxos_cause cause;
-	} causes[] = {
-		{ "was removed", PAXOS_CAUSE_REMOVED },
-		{ "too many voters", PAXOS_CAUSE_MAJORITY_LOST },
-		{ "was recovered on another", PAXOS_CAUSE_SUPERSEDED },
-		{ "another identity", PAXOS_CAUSE_OTHER_IDENTITY },
-		{ "has not started", PAXOS_CAUSE_NOT_STARTED },
-		{ "have adopted", PAXOS_CAUSE_NOT_STARTED },
-		{ "has restarted", PAXOS_CAUSE_RESTARTED },
-		{ "is reading", PAXOS_CAUSE_READING },
-		{ "has not ended", PAXOS_CAUSE_JOURNAL_HANGS },
-		{ "cloned", PAXOS_CAUSE_CLONED },
-		{ "replace it", PAXOS_CAUSE_JOURNAL_BAD },
-		{ "is a learner", PAXOS_CAUSE_LEARNER },
-	};
-	size_t i;
-
-	if (!group->why)
-		return 0;
-	for (i = 0; i < MNL_ARRAY_SIZE(causes); i++)
-		if (strstr(group->why, causes[i].words))
-			return causes[i].cause;
-	return group->state == PAXOS_STATE_FAILED ? PAXOS_CAUSE_JOURNAL_FAILED :
-						    PAXOS_CAUSE_STATE_LOST;
 }
 
 void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl_group *group)
@@ -158,13 +125,13 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	nl->diverged_at = nl_u64(tb[PAXOS_A_GROUP_DIVERGED_AT]);
 	nl->matching = nl_u64(tb[PAXOS_A_GROUP_MATCHING]);
 	nl->differing = nl_u64(tb[PAXOS_A_GROUP_DIFFERING]);
-	nl->cause = nl_u32(tb[PAXOS_A_GROUP_CAUSE]) ? : cause_of_text(group);
+	nl->cause = nl_u32(tb[PAXOS_A_GROUP_CAUSE]);
 }
 
-/* Get the interval as the module has it: in ms, 0 = off. One before 0.8 has the default. */
+/* Get the interval as the module has it: in ms, 0 = off. */
 uint32_t path_scrub_interval(const struct paxosnl_path *path)
 {
-	return path->scrub == PAXOSNL_PATH_NO_SCRUB ? 0 : path->scrub ? : PAXOS_SCRUB_DEFAULT;
+	return path->scrub == PAXOSNL_PATH_NO_SCRUB ? 0 : path->scrub;
 }
 
 int paxosnl_group_path(const struct paxosnl *nl, struct paxosnl_path *path)
@@ -267,23 +234,8 @@ static bool path_has_unknown_setting(const struct paxosnl_path *path)
 	return false;
 }
 
-/* A new group gets the default without the attribute, which a module before 0.8 would refuse. */
-static bool group_put_scrub(struct nlmsghdr *nlh, const struct paxosnl_path *path)
-{
-	const struct genlmsghdr *head = mnl_nlmsg_get_payload(nlh);
-
-	if (path->size < PATH_SIZE_SCRUB || !path->scrub ||
-	    (head->cmd == PAXOS_CMD_GROUP_NEW && path->scrub == PAXOS_SCRUB_DEFAULT))
-		return false;
-	mnl_attr_put_u32(nlh, PAXOS_A_GROUP_SCRUB, path_scrub_interval(path));
-	return true;
-}
-
 static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct paxosnl_path *path)
 {
-	bool has_public, has_encrypt, has_scrub;
-	int rc;
-
 	if (!path)
 		return nl_talk(nl, nlh, NULL, NULL);
 	if (path->size < PATH_SIZE_MIN)
@@ -302,23 +254,14 @@ static int group_send(struct paxosnl *nl, struct nlmsghdr *nlh, const struct pax
 		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_DSCP, path->dscp);
 	if (path->has_fwmark)
 		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_FWMARK, path->fwmark);
-	has_public = path->size >= PATH_SIZE_PUBLIC && path->public_address.family;
-	if (has_public)
+	if (path->size >= PATH_SIZE_PUBLIC && path->public_address.family)
 		nl_put_address(nlh, PAXOS_A_GROUP_PUBLIC_IPV4, PAXOS_A_GROUP_PUBLIC_IPV6,
 			       PAXOS_A_GROUP_PUBLIC_PORT, &path->public_address);
-	has_encrypt = path->size >= PATH_SIZE_ENCRYPT && path->has_encrypt;
-	if (has_encrypt)
+	if (path->size >= PATH_SIZE_ENCRYPT && path->has_encrypt)
 		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_ENCRYPT, path->encrypt);
-	has_scrub = group_put_scrub(nlh, path);
-	rc = nl_talk(nl, nlh, NULL, NULL);
-	/* This is the text of the kernel's netlink parser. */
-	if (rc == -EINVAL && !strcmp(nl->error, "Unknown attribute type"))
-		snprintf(nl->error, sizeof(nl->error), "%s", has_scrub ?
-			 "the loaded module lacks scrub: it needs version 0.8" : has_encrypt ?
-			 "the loaded module lacks encrypt: it needs version 0.4" : has_public ?
-			 "the loaded module lacks the public address: it needs version 0.3" :
-			 "the loaded module lacks dev, dscp and fwmark: they need version 0.2");
-	return rc;
+	if (path->size >= PATH_SIZE_SCRUB && path->scrub)
+		mnl_attr_put_u32(nlh, PAXOS_A_GROUP_SCRUB, path_scrub_interval(path));
+	return nl_talk(nl, nlh, NULL, NULL);
 }
 
 int paxosnl_group_new(struct paxosnl *nl, const struct paxosnl_group *group)
@@ -482,13 +425,7 @@ static int group_scrub_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *
 /* Ask for a scrub now, and get the number of the request. */
 int group_request_scrub(struct paxosnl *nl, const char *name, uint64_t *request)
 {
-	const int rc = nl_talk(nl, group_request(nl, PAXOS_CMD_GROUP_SCRUB, name), group_scrub_cb,
-			       request);
-
-	if (rc == -EOPNOTSUPP)
-		snprintf(nl->error, sizeof(nl->error),
-			 "the loaded module lacks scrub: it needs version 0.8");
-	return rc;
+	return nl_talk(nl, group_request(nl, PAXOS_CMD_GROUP_SCRUB, name), group_scrub_cb, request);
 }
 
 /*

@@ -129,18 +129,14 @@ int leader_offer(struct paxosnl *nl, const char *group, uint32_t priority, bool 
 		 struct placement_view *view)
 {
 	struct nlmsghdr *nlh = leader_request(nl, PAXOS_CMD_LEADER_OFFER, group);
-	const bool only_elects = priority && !places;
-	int rc;
 
 	mnl_attr_put_u32(nlh, PAXOS_A_LEADER_PRIORITY, places ? priority : 0);
-	if (only_elects)
+	if (priority && !places)
 		mnl_attr_put_u32(nlh, PAXOS_A_LEADER_CANDIDATE, priority);
 	if (drain)
 		mnl_attr_put(nlh, PAXOS_A_LEADER_DRAIN, 0, "");
 	memset(view, 0, sizeof(*view));
-	rc = nl_talk(nl, nlh, costs_cb, view);
-	/* A module before 0.8 refuses that attribute. */
-	return rc == -EINVAL && only_elects ? leader_offer(nl, group, 0, false, drain, view) : rc;
+	return nl_talk(nl, nlh, costs_cb, view);
 }
 
 int leader_expect(struct paxosnl *nl, const char *group)

@@ -219,7 +219,7 @@ int nl_open_like(struct paxosnl *nl, struct paxosnl **copy);
 ssize_t kernel_read(struct paxosnl *nl, int flags);
 int kernel_subscribe(struct paxosnl *nl, uint32_t id);
 void kernel_select_group(struct paxosnl *nl, const char *group);
-int nl_subscribe_group(struct paxosnl *nl, const char *group, bool decided);
+int nl_subscribe_group(struct paxosnl *nl, const char *group);
 const char *nl_why_not_open(int error);
 int nl_unloaded(struct paxosnl *nl);
 int nl_need_socket(struct paxosnl *nl);

@@ -19,8 +19,7 @@
  * @channel: the channel
  * @name: name of the group; it belongs to the caller of watch_open()
  * @ended: the group was deleted
- * @cannot_skim: the module lacks PAXOS_CHANNEL_SKIM
- * @cannot_turn: PAXOS_CHANNEL_TURN has failed, as it does with a module before 0.5
+ * @cannot_turn: PAXOS_CHANNEL_TURN has failed. It does not wait then, so a loop would spin.
  * @lineage: watch_lineage() the status to which @known belongs, 0 = none
  * @known: the fields of the group that the channel does not tell
  * @offered: see watch_offer()
@@ -31,7 +30,6 @@ struct watch {
 	struct paxosnl_channel *channel;
 	const char *name;
 	bool ended;
-	bool cannot_skim;
 	bool cannot_turn;
 	uint32_t lineage;
 	struct paxosnl_group known;
@@ -40,34 +38,29 @@ struct watch {
 	uint64_t entries[4 * PAXOS_VALUE_MAX / sizeof(uint64_t)];
 };
 
-/* Reads through the service wait for the watch. EINVAL means a module without such channels. */
-static uint64_t next_attempt(int error)
+/* Close the watch if there is one, and put off the next attempt to open one. Returns @error. */
+int watch_fail(struct paxosnl *nl, int error)
 {
-	if (error == -EINVAL)
-		return UINT64_MAX;
-	return nl_now() + (error == -ENOENT || error == -ENOMEDIUM ? RESTART_RETRY : WATCH_RETRY);
+	const bool restarts = error == -ENOENT || error == -ENOMEDIUM;
+
+	if (nl->watch)
+		watch_close(nl);
+	nl->watch_at = nl_now() + (restarts ? RESTART_RETRY : WATCH_RETRY);
+	return error;
 }
 
-/*
- * Open a watch, unless the last attempt has failed a moment ago. @id is the group's id, which only
- * a handle without a socket must give.
- */
+/* Open a watch. @id is the group's id, which only a handle without a socket must give. */
 int watch_open(struct paxosnl *nl, const char *name, uint32_t id)
 {
 	struct paxosnl_channel *channel;
-	int rc;
+	const int rc = paxosnl_channel_open_rights(nl, name, PAXOS_CHANNEL_MAY_READ, &channel);
 
-	if (nl_now() < nl->watch_at)
-		return -EAGAIN;
-	rc = paxosnl_channel_open_rights(nl, name, PAXOS_CHANNEL_MAY_READ, &channel);
-	if (rc) {
-		nl->watch_at = next_attempt(rc);
-		return rc;
-	}
+	if (rc)
+		return watch_fail(nl, rc);
 	nl->watch = calloc(1, sizeof(*nl->watch));
 	if (!nl->watch) {
 		paxosnl_channel_close(channel);
-		return nl_error(nl, -ENOMEM, NULL);
+		return watch_fail(nl, nl_error(nl, -ENOMEM, NULL));
 	}
 	nl->watches++;
 	nl->watch->channel = channel;
@@ -96,12 +89,12 @@ bool watch_has_ended(const struct paxosnl *nl)
 	return nl->watch && nl->watch->ended;
 }
 
-/* Have a watch if the module and the group allow that. Call this again to replace an ended one. */
+/* Open a watch or replace an ended one, unless the last attempt has failed a moment ago. */
 void watch_keep(struct paxosnl *nl, const char *name)
 {
 	if (watch_has_ended(nl))
 		watch_close(nl);
-	if (!nl->watch)
+	if (!nl->watch && nl_now() >= nl->watch_at)
 		watch_open(nl, name, 0);
 }
 
@@ -135,13 +128,13 @@ bool watch_arm(struct paxosnl *nl)
 	       !(s.state & PAXOS_CHANNEL_NEWS);
 }
 
-/* Like watch_arm(), but values wake the caller only as they fill the log, if the module can. */
+/* Like watch_arm(), but values wake the caller only as they fill the log. */
 bool watch_arm_use(struct paxosnl *nl)
 {
 	const uint32_t flags = PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH_USE;
 	struct paxos_channel_status s;
 
-	return nl->watch && (!watch_status(nl, flags, &s) || watch_arm(nl));
+	return nl->watch && !watch_status(nl, flags, &s);
 }
 
 /* Let the next watch_group() use a status that the caller has just got. NULL ends the offer. */
@@ -201,42 +194,35 @@ static struct watch *watch_of(const struct paxosnl *nl, const char *name)
 	return w && !w->ended && !strcmp(w->name, name) ? w : NULL;
 }
 
-/* Without a watch, this opens a channel for the one call. @old is the text for an older module. */
+/* Without a watch, this opens a channel for the one call. */
 static int watch_ask(struct paxosnl *nl, const char *name, unsigned int request,
-		     struct paxos_channel_call *call, const char *old)
+		     struct paxos_channel_call *call)
 {
-	struct paxosnl_channel *channel = NULL;
+	struct paxosnl_channel *channel;
 	int rc;
 
-	if (watch_of(nl, name)) {
-		rc = watch_call(nl, request, call);
-	} else {
-		rc = paxosnl_channel_open_rights(nl, name, PAXOS_CHANNEL_MAY_READ, &channel);
-		rc = rc ? : paxosnl_channel_call(channel, request, call);
-		if (rc && channel)
-			rc = channel_refused(nl, channel, rc);
-		paxosnl_channel_close(channel);
-	}
-	/* EINVAL means that the module has no channels that read. */
-	if (rc != -ENOTTY && rc != -EINVAL)
+	if (watch_of(nl, name))
+		return watch_call(nl, request, call);
+	rc = paxosnl_channel_open_rights(nl, name, PAXOS_CHANNEL_MAY_READ, &channel);
+	if (rc)
 		return rc;
-	nl_error(nl, -EOPNOTSUPP, old);
-	nl->refused = true;
-	return -EOPNOTSUPP;
+	rc = paxosnl_channel_call(channel, request, call);
+	if (rc)
+		rc = channel_refused(nl, channel, rc);
+	paxosnl_channel_close(channel);
+	return rc;
 }
 
 int watch_roster(struct paxosnl *nl, const char *name, struct paxos_channel_roster *roster)
 {
 	*roster = (struct paxos_channel_roster){ .call.size = sizeof(*roster) };
-	return watch_ask(nl, name, PAXOS_CHANNEL_ROSTER, &roster->call,
-			 "the loaded module does not tell programs the leader or a recovery: load 0.3 or later");
+	return watch_ask(nl, name, PAXOS_CHANNEL_ROSTER, &roster->call);
 }
 
 int watch_journal(struct paxosnl *nl, const char *name, struct paxos_channel_journal *journal)
 {
 	*journal = (struct paxos_channel_journal){ .call.size = sizeof(*journal) };
-	return watch_ask(nl, name, PAXOS_CHANNEL_JOURNAL, &journal->call,
-			 "the loaded module does not tell programs what its journal has: load 0.4 or later");
+	return watch_ask(nl, name, PAXOS_CHANNEL_JOURNAL, &journal->call);
 }
 
 /* This opens no channel, so it does not wait for the service. */
@@ -248,19 +234,17 @@ int watch_scrub(struct paxosnl *nl, struct paxos_channel_scrub *scrub)
 	return paxosnl_channel_call(nl->watch->channel, PAXOS_CHANNEL_SCRUB, &scrub->call);
 }
 
-/* Like paxosnl_barrier(). The watch must have no other barriers. */
+/* Like paxosnl_barrier(). This opens a missing watch. The watch must have no other barriers. */
 int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t *instance)
 {
 	const uint64_t end = nl_now() / 1000 + timeout;
-	struct pollfd fd = { watch_fd(nl), POLLIN };
 	struct paxos_channel_status s;
 	uint64_t number = 0, now;
-	struct paxosnl_group g;
-	int rc;
+	int rc = nl->watch ? 0 : watch_open(nl, name, 0);
+	struct pollfd fd = { watch_fd(nl), POLLIN };
 
-	if (!watch_of(nl, name))
-		return (nl_mode(nl)->served ? paxosnl_group_get(nl, name, &g) : 0) ? :
-		       paxosnl_barrier(nl, name, timeout, instance);
+	if (rc)
+		return rc;
 	rc = watch_barrier(nl, &number);
 	while (!rc && !(rc = watch_status(nl, PAXOS_CHANNEL_CLEAR, &s)) && s.barrier < number) {
 		now = nl_now() / 1000;
@@ -461,13 +445,7 @@ static int watch_read(struct paxosnl *nl, const char *name, uint64_t from, uint6
 	first = (const void *)w->entries;
 	for (r = watch_read_from(w, from); !rc && r.from <= last;) {
 		r.max_entries = (uint32_t)MIN(last - r.from + 1, UINT32_MAX);
-		skims &= !w->cannot_skim;
 		rc = watch_fetch(nl, &r, last, skims);
-		if (rc == -ENOTTY && skims) {
-			w->cannot_skim = true;
-			rc = 0;
-			continue;
-		}
 		if (!rc && r.n_entries && r.from == from)
 			last += first->instance - from;
 		/* Stop at the first prefix, because it may rise faster than @cb takes entries. */
@@ -513,7 +491,6 @@ int watch_entries_once(struct paxosnl *nl, const char *name, uint64_t from, uint
 	int rc;
 
 	nl->watch = NULL;
-	nl->watch_at = 0;
 	rc = watch_open(nl, name, 0) ? : watch_entries(nl, name, from, upto, cb, data);
 	watch_close(nl);
 	nl->watch = own;

@@ -2,7 +2,7 @@
 /*
  * A watch is a channel through which a handle reads one group, at a fraction of netlink's cost.
  * Without a watch, the functions that take the group's name use netlink. A handle has none while
- * its group is missing or reads its journal, and none with a module before 0.2.
+ * its group is missing or reads its journal.
  */
 #ifndef PAXOSNL_WATCH_H
 #define PAXOSNL_WATCH_H
@@ -11,6 +11,7 @@
 
 int watch_open(struct paxosnl *nl, const char *name, uint32_t id);
 void watch_keep(struct paxosnl *nl, const char *name);
+int watch_fail(struct paxosnl *nl, int error);
 void watch_close(struct paxosnl *nl);
 int watch_fd(const struct paxosnl *nl);
 bool watch_has_ended(const struct paxosnl *nl);

@@ -221,7 +221,7 @@ void store_heed_saves(int lock)
 	fcntl64(lock, F_OFD_SETLK, &(struct flock64){ .l_type = F_RDLCK, .l_len = 1 });
 }
 
-/* Does the node's helper know of the save? One of 0.3 does not, nor a paxosd that has restarted. */
+/* Does the node's helper know of the save? A paxosd that has restarted does not. */
 bool store_heeds_save(const struct store *st, const struct fixed *f)
 {
 	if (nl_mode(st->nl)->served)

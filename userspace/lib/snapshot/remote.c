@@ -174,8 +174,8 @@ int remote_keep_running(struct store *st, int *fd)
 		return result;
 	if (*fd >= 0)
 		close(*fd);
-	*fd = reply.error == EOPNOTSUPP ? -1 : access_dial_best(st->nl->access, &request);
-	return reply.error == EOPNOTSUPP ? -EOPNOTSUPP : result;
+	*fd = access_dial_best(st->nl->access, &request);
+	return result;
 }
 
 /* It waits for no reply, because the service may hang. */

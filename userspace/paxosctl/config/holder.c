@@ -81,8 +81,7 @@ int holder_lend(struct paxosnl_channel *ch, int fd, const char *name, enum socke
 		rc = paxosnl_channel_call(ch, PAXOS_CHANNEL_LEND, &to.call);
 	}
 	free(h.groups);
-	/* A module before 0.3 lacks the call. */
-	return rc == -ENOTTY ? 0 : rc;
+	return rc;
 }
 
 /* End the channels of those whom @p does not admit. Returns -ENOENT if there is no such group. */

@@ -46,7 +46,7 @@ int recover_ask(struct paxosnl *nl, const char *name, uint64_t jump, uint64_t in
 	return rc;
 }
 
-/* A wrong clock or an earlier module (EINVAL) must not keep the group down. */
+/* A wrong clock must not keep the group down. */
 static int recover_by_clock(struct paxosnl *nl, const char *name, uint64_t instance[2])
 {
 	const uint64_t clock = recover_clock();
@@ -54,13 +54,11 @@ static int recover_by_clock(struct paxosnl *nl, const char *name, uint64_t insta
 							-ERANGE;
 	int rc;
 
-	if (first != -ERANGE && first != -EINVAL)
+	if (first != -ERANGE)
 		return first;
 	rc = recover_ask(nl, name, 0, instance);
 	if (!rc)
-		fail("warning: %s, so the new instances may repeat those of a recovery that this log lacks",
-		     first == -ERANGE ? "the clock is wrong or behind the log" :
-					"the loaded module takes no jump");
+		fail("warning: the clock is wrong or behind the log, so the new instances may repeat those of a recovery that this log lacks");
 	return rc;
 }
 

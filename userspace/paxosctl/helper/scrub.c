@@ -106,7 +106,7 @@ static void scrubber_collect(struct helper *h)
 		scrubber_finish(h);
 }
 
-/* A module before 0.8 has no setting. */
+/* Without a watch, the plan stays as it is, and begins with the default. */
 static void scrubber_read_plan(struct helper *h)
 {
 	struct paxos_channel_scrub told;

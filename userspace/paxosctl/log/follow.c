@@ -37,7 +37,6 @@
  * @limited: true if the command ends after @left more values
  * @trimmed: if @next is trimmed, the last trimmed instance, otherwise 0
  * @more: the kernel announced new instances
- * @deleted: the group was stopped or deleted
  * @sessions: session table, used to detect repeated values; NULL if the user gave "raw"
  * @confused: @sessions refused an entry
  * @multiline: instance of a value that cannot be printed because of a line break, 0 = none
@@ -69,7 +68,6 @@ struct follow {
 	bool limited;
 	uint64_t trimmed;
 	bool more;
-	bool deleted;
 	struct paxosnl_sessions *sessions;
 	bool confused;
 	uint64_t multiline;
@@ -199,22 +197,6 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 	return ferror(follow->ctl->print.file) || (follow->limited && !--follow->left);
 }
 
-static int follow_event_cb(const struct paxosnl_event *event, void *data)
-{
-	struct follow *follow = data;
-
-	if (event->type == PAXOS_CMD_DECIDED_NTF &&
-	    !strcmp(event->decided.group, follow->group))
-		follow->more = true;
-	/* The node may have installed a snapshot, so read the log again. */
-	else if (event->type == PAXOS_CMD_GROUP_NTF && !strcmp(event->group.name, follow->group))
-		follow->more = true;
-	else if (event->type == PAXOS_CMD_GROUP_DEL_NTF &&
-		 !strcmp(event->group.name, follow->group))
-		follow->deleted = true;
-	return 0;
-}
-
 /* The instances from @follow->from to just below @next are gone. Does the user skip them? */
 static bool follow_skips(struct follow *follow, uint64_t next)
 {
@@ -341,11 +323,9 @@ static bool follow_is_removed(const struct follow *follow)
 	       group_is_removed(follow->ctl->nl, &g);
 }
 
-/* @events is NULL if the command has a watch. */
-static int follow_wait(struct follow *follow, struct paxosnl *events)
+static int follow_wait(struct follow *follow)
 {
 	uint64_t look_at = now_ms() + FOLLOW_IDLE;
-	int rc;
 
 	while (!follow->more && !stop_asked()) {
 		if (stop_unread(follow->ctl))
@@ -358,41 +338,21 @@ static int follow_wait(struct follow *follow, struct paxosnl *events)
 			}
 			look_at = now_ms() + FOLLOW_IDLE;
 		}
-		rc = events ? paxosnl_event_read(events, 1000, follow_event_cb, follow) :
-			      follow_wait_news(follow);
-		/* A lost event may have announced new instances, so read the log again. */
-		if (rc == -ENOBUFS)
-			follow->more = true;
-		else if (rc && rc != -EINTR)
-			return fail_kernel(events ? : follow->ctl->nl, "log of \"%s\"",
-					   follow->group);
-		if (follow->deleted) {
-			fail("log of \"%s\": the group was stopped or deleted%s", follow->group,
-			     geteuid() ? ", or its permissions have changed" : "");
-			return EXIT_REFUSED;
-		}
+		if (follow_wait_news(follow))
+			return fail_kernel(follow->ctl->nl, "log of \"%s\"", follow->group);
 	}
 	follow->more = false;
 	return -1;
 }
 
 /* Ask for news before reading the log, so that no instance is missed in between. */
-static int follow_listen(struct follow *follow, struct paxosnl **events)
+static int follow_listen(struct follow *follow)
 {
 	struct paxosnl *nl = follow->ctl->nl;
 	struct paxos_channel_status s;
-	int rc;
 
-	if (!watch_open(nl, follow->group, 0) && !watch_status(nl, FOLLOW_NEWS, &s))
-		return EXIT_DONE;
-	watch_close(nl);
-	if (ctl_uses_service(follow->ctl))
+	if (watch_open(nl, follow->group, 0) || watch_status(nl, FOLLOW_NEWS, &s))
 		return fail_kernel(nl, "log of \"%s\"", follow->group);
-	rc = paxosnl_open(events);
-	if (rc)
-		return fail_open(rc);
-	if (nl_subscribe_group(*events, follow->group, true))
-		return fail_kernel(*events, "log of \"%s\"", follow->group);
 	return EXIT_DONE;
 }
 
@@ -446,7 +406,7 @@ static int follow_confirm(struct follow *follow)
 	return -1;
 }
 
-static int follow_run(struct follow *follow, struct paxosnl *events)
+static int follow_run(struct follow *follow)
 {
 	int rc;
 
@@ -463,7 +423,7 @@ static int follow_run(struct follow *follow, struct paxosnl *events)
 		rc = follow->next <= follow->passed && !follow->recovered ?
 		     follow_confirm(follow) : -1;
 		if (rc < 0 && !stop_asked())
-			rc = follow_wait(follow, events);
+			rc = follow_wait(follow);
 		if (rc >= 0)
 			return rc;
 	}
@@ -496,7 +456,6 @@ static int follow_begin(struct follow *follow, bool once)
 {
 	struct ctl *ctl = follow->ctl;
 	struct paxosnl_group group;
-	struct paxosnl *events = NULL;
 	int rc;
 
 	/*
@@ -513,8 +472,7 @@ static int follow_begin(struct follow *follow, bool once)
 		     follow->from, follow->group, group.prefix);
 	if (once && paxosnl_sessions_open(&follow->sessions, 1))
 		return fail("out of memory");
-	rc = follow_listen(follow, &events) ? : follow_run(follow, events);
-	paxosnl_close(events);
+	rc = follow_listen(follow) ? : follow_run(follow);
 	paxosnl_sessions_close(follow->sessions);
 	return rc;
 }

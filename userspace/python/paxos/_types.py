@@ -36,7 +36,7 @@ class Entry(_EntryFields):
     """A decided value. Programs unpack the tuple, so further facts are attributes."""
 
     #: the instance at which the log went on after the last restore or recovery before this value;
-    #: 0 = there was none, None = the module is older than 0.3
+    #: 0 = there was none, None = not known
     recovery: int | None = 0
 
 

@@ -45,7 +45,7 @@ class Sandbox:
                  trim: str = 'auto', unprivileged: bool = False) -> None:
         tool = shutil.which('paxosctl')
         if not tool:
-            raise Failed(errno.ENOENT, 'paxosctl is not in PATH: install it, 0.3 or later')
+            raise Failed(errno.ENOENT, 'paxosctl is not in PATH: install it')
         self.nodes, self.group, self._tool = nodes, group, tool
         words = ['nodes', str(nodes), 'group', group, 'trim', *trim.split()]
         words += [] if log_size is None else ['log-size', str(log_size)]
@@ -78,7 +78,7 @@ class Sandbox:
     def _variables(self, node: int) -> dict[str, str]:
         if node not in range(1, self.nodes + 1):
             raise ValueError(f'invalid node {node!r}: expected 1 to {self.nodes}')
-        # A library before 0.3 knows only the three directories.
+        # As in "paxosctl sandbox", the three directories keep a process off the host's files.
         return {'PAXOS_STATE_DIR': self.directory, 'PAXOS_CONFIG_DIR': self.directory,
                 'PAXOS_RUN_DIR': self.directory + '/none',
                 'PAXOS_SANDBOX': self.directory, 'PAXOS_GROUP': self.group,
