@@ -75,9 +75,10 @@ static void read_snapshot(struct snapshot *s)
 	if (!s->base)
 		return;
 	fuzz_check(!paxosnl_sessions_open(&table, 1));
-	snapshot_read_sessions(s, table);
+	/* The records may be invalid although their checksums are right. */
+	(void)snapshot_read_sessions(s, table);
 	paxosnl_sessions_close(table);
-	snapshot_read_label(s, &label);
+	(void)snapshot_read_label(s, &label);
 	fuzz_check(!s->has_state || (!snapshot_read_state(s, count_state, &count) &&
 				     count == s->state));
 }

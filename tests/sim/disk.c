@@ -280,10 +280,11 @@ static void show_batches(struct sim *sim, struct sim_disk *d, bool all)
 	const uint32_t n_bad = d->rot.n_bad;
 	struct paxos_ring ring;
 	const uint8_t *batch;
+	int err;
 
 	d->rot.n_bad = 0;
-	paxos_ring_open(&ring, &reader);
-	while (ring.head.number < d->journal.ring.head.number &&
+	err = paxos_ring_open(&ring, &reader);
+	while (!err && ring.head.number < d->journal.ring.head.number &&
 	       paxos_ring_read(&ring, &reader, &batch) > 0)
 		if (all || ring.head.number > d->checked)
 			check_saved(sim, d->node, batch);

@@ -104,9 +104,13 @@ int __wrap_fsync(int fd)
 	return sync_error ? -1 : 0;
 }
 
+/* Only files are flushed in this way, so their directory can still be flushed. */
+static int data_sync_error;
+
 int __wrap_fdatasync(int fd)
 {
-	return __wrap_fsync(fd);
+	errno = data_sync_error;
+	return data_sync_error ? -1 : __wrap_fsync(fd);
 }
 
 int __wrap_sync_file_range(int fd, off64_t at, off64_t length, unsigned int flags)
@@ -675,6 +679,20 @@ static void blocks_are_not_trusted_after_a_failed_flush(void)
 	check(transfer(&line) == -EIO && open_file("partial") < 0);
 	sync_error = 0;
 	check(!transfer(&line) && line.received > LENGTH);
+}
+
+static void retirement_fails_if_its_file_is_not_flushed(void)
+{
+	struct store st;
+
+	begin();
+	value(7, 1);
+	trim(save);
+	check(!store_init(&st, nl, "g"));
+	data_sync_error = ENOSPC;
+	check(store_note_retired(&st, 2) == -ENOSPC);
+	data_sync_error = 0;
+	check(!store_note_retired(&st, 2) && store_retired(&st) == 2);
 }
 
 static int save_40_blocks(FILE *file, void *data)
@@ -1457,6 +1475,7 @@ int main(void)
 	run(outcome_in_a_forgotten_session_is_not_known);
 	run(transfer_sends_only_missing_and_damaged_blocks);
 	run(blocks_are_not_trusted_after_a_failed_flush);
+	run(retirement_fails_if_its_file_is_not_flushed);
 	run(long_transfer_flushes_seldom_and_heeds_a_failure);
 	run(source_sets_aside_only_a_snapshot_that_is_damaged_there);
 	run(transfer_ends_when_the_source_has_diverged);

@@ -131,9 +131,9 @@ static inline bool paxos_journal_is_damaged(const struct paxos_journal *j)
 u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_core *core);
 void paxos_journal_add_cut(struct paxos_journal *j, const struct paxos_ring_mark *at);
 void paxos_journal_free(struct paxos_journal *j);
-bool paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *damage);
+bool __must_check paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *damage);
 bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core);
-int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n);
+int __must_check paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n);
 void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxos_event *ev);
 bool paxos_journal_settle(const struct paxos_journal *j, struct paxos_core *core);
 

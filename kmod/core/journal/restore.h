@@ -34,6 +34,7 @@ struct paxos_restore {
 	};
 };
 
-int paxos_restore(struct paxos_core *core, struct paxos_journal *j, struct paxos_restore *r);
+int __must_check paxos_restore(struct paxos_core *core, struct paxos_journal *j,
+			       struct paxos_restore *r);
 
 #endif

@@ -30,8 +30,8 @@
 struct paxos_disk {
 	u64 blocks;
 	int (*read)(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes);
-	int (*write)(struct paxos_disk *disk, u64 block, u32 n);
-	int (*flush)(struct paxos_disk *disk);
+	int __must_check (*write)(struct paxos_disk *disk, u64 block, u32 n);
+	int __must_check (*flush)(struct paxos_disk *disk);
 };
 
 /**
@@ -164,15 +164,21 @@ u64 paxos_ring_log_size(u64 bytes);
 void paxos_ring_make(struct paxos_ring *ring, const u8 id[16], u64 blocks);
 u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block);
 u32 paxos_ring_append(struct paxos_ring *ring, u8 *batch, u32 node, u32 length);
-int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader);
+int __must_check paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader);
 void paxos_ring_rewind(struct paxos_ring *ring, struct paxos_ring_reader *reader);
-int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, const u8 **batch);
-int paxos_ring_check(struct paxos_ring *ring, struct paxos_ring_reader *reader, u8 *node);
+int __must_check paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader,
+				 const u8 **batch);
+int __must_check paxos_ring_check(struct paxos_ring *ring, struct paxos_ring_reader *reader,
+				  u8 *node);
 int paxos_ring_refuse(struct paxos_ring_reader *reader);
-int paxos_ring_check_open(struct paxos_ring_reader *reader, const struct paxos_journal_node *last);
-int paxos_ring_check_decided(const struct paxos_ring *ring, struct paxos_ring_reader *reader,
-			     const struct paxos_journal_node *last, struct paxos_wire_vid *ids);
-bool paxos_ring_verify_super(const struct paxos_ring *ring, u64 block, const u8 *bytes);
-bool paxos_ring_verify(struct paxos_ring *ring, const u8 *bytes, u32 n);
+int __must_check paxos_ring_check_open(struct paxos_ring_reader *reader,
+				       const struct paxos_journal_node *last);
+int __must_check paxos_ring_check_decided(const struct paxos_ring *ring,
+					  struct paxos_ring_reader *reader,
+					  const struct paxos_journal_node *last,
+					  struct paxos_wire_vid *ids);
+bool __must_check paxos_ring_verify_super(const struct paxos_ring *ring, u64 block,
+					  const u8 *bytes);
+bool __must_check paxos_ring_verify(struct paxos_ring *ring, const u8 *bytes, u32 n);
 
 #endif

@@ -58,7 +58,7 @@ enum paxos_scrub_step {
 void paxos_scrub_begin(struct paxos_scrub_pass *pass, const struct paxos_ring *written);
 enum paxos_scrub_step paxos_scrub_next(struct paxos_scrub_pass *pass,
 				       const struct paxos_ring *written);
-int paxos_scrub_check(struct paxos_scrub_pass *pass, const u8 *bytes, int err);
+int __must_check paxos_scrub_check(struct paxos_scrub_pass *pass, const u8 *bytes, int err);
 u64 paxos_scrub_left(const struct paxos_scrub_pass *pass);
 
 #endif

@@ -130,6 +130,7 @@ typedef uint64_t u64;
 #define max_t(t, a, b)		max((t)(a), (t)(b))
 #define fallthrough		__attribute__((__fallthrough__))
 #define __flatten		__attribute__((__flatten__))
+#define __must_check		__attribute__((__warn_unused_result__))
 #define noinline		__attribute__((__noinline__))
 #define swab64			__builtin_bswap64
 #define __packed		__attribute__((__packed__))

@@ -277,8 +277,8 @@ static void report_alive_at(struct paxosnl_log *log, uint64_t time)
 		log_arm(log);
 	else if (r->served)
 		report_send(log);
-	else if (st->group.node)
-		store_show_condition(st, &r->slot, &r->condition);
+	else if (st->group.node)	/* report_step() repeats this, and keeps its error */
+		(void)store_show_condition(st, &r->slot, &r->condition);
 }
 
 /* See &reader.loading. */

@@ -65,8 +65,9 @@ int flushed_tell_quarantine(struct reader *r)
 	/* The group may be starting again. */
 	if (store_update(&r->st) || !r->st.group.has_identity)
 		return 0;
+	/* The state is bad, so it does not matter whether its save has worked. */
 	if (r->saver && !saver_cancel(r->saver))
-		reader_end_save(r);
+		(void)reader_end_save(r);
 	if (f->quarantine == PAXOSNL_STATE_DIVERGED)
 		r->saved = 0;
 	rc = store_quarantine_state(&r->st, f->quarantine, &r->label);
@@ -81,7 +82,8 @@ int flushed_begin(struct reader *r)
 	int rc;
 
 	if (f->quarantine) {
-		flushed_tell_quarantine(r);
+		/* A later step tries again, and the application must get its values meanwhile. */
+		(void)flushed_tell_quarantine(r);
 		return r->broken;
 	}
 	if (f->begun || flushed_pauses(f))
@@ -130,8 +132,9 @@ static int flushed_collect(struct reader *r, bool waits)
 void flushed_disown(struct reader *r)
 {
 	flushed_collect(r, true);
+	/* If this fails, flushed_begin() withdraws the position at the application's next start. */
 	if (reader_is_durable(r))
-		store_withdraw_durable(&r->st, 0, &r->label);
+		(void)store_withdraw_durable(&r->st, 0, &r->label);
 	r->flushed.on = false;
 }
 
@@ -238,14 +241,17 @@ int flushed_store(struct reader *r)
 	return flushed_stored(r, f->instance, store_note_durable(&r->st, f->instance, &r->label));
 }
 
-/* The log is not trimmed beyond a value that the last stored position lacks. */
+/*
+ * The log is not trimmed beyond a value that the last stored position lacks, so storing may fail.
+ * An application that starts with a bad state declares its quarantine again.
+ */
 void flushed_end(struct reader *r)
 {
 	struct flushed *f = &r->flushed;
 
 	flushed_collect(r, true);
-	flushed_tell_quarantine(r);
+	(void)flushed_tell_quarantine(r);
 	if (flushed_may_store(r) && !r->broken && !reader_is_ahead(r) && f->instance > f->stored)
-		store_note_durable(&r->st, f->instance, &r->label);
+		(void)store_note_durable(&r->st, f->instance, &r->label);
 	flushed_stall(r);
 }

@@ -48,7 +48,7 @@ int paxosnl_snapshot_save(struct paxosnl *nl, const char *group, uint64_t instan
 
 	if (!rc && save && !store_init(&st, nl, group) && st.group.trim_policy == PAXOS_TRIM_AUTO &&
 	    !registry_read(nl, group, &registry) && (!registry.seeded || registry.labelled))
-		registry_submit(&st, REGISTRY_ADD, SEED_TIMEOUT, &instance);
+		(void)registry_submit(&st, REGISTRY_ADD, SEED_TIMEOUT, &instance);
 	return rc;
 }
 
@@ -114,8 +114,9 @@ void reader_close(struct reader *r)
 {
 	if (!r)
 		return;
+	/* After a failed save, the node keeps its last snapshot and the log that follows it. */
 	if (r->saver)
-		reader_end_save(r);
+		(void)reader_end_save(r);
 	flushed_end(r);
 	paxosnl_sessions_close(r->sessions);
 	free(r);

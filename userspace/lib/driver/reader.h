@@ -248,11 +248,11 @@ int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
 void reader_serve(struct reader *r, const struct paxosnl_service *service);
 bool reader_doubt(struct reader *r, uint64_t latest);
 void reader_close(struct reader *r);
-int reader_check_label(struct reader *r);
+[[nodiscard]] int reader_check_label(struct reader *r);
 void reader_note_roster(struct reader *r, const struct paxos_channel_roster *roster, uint64_t upto);
 int reader_step(struct reader *r);
-int reader_save(struct reader *r);
-int reader_end_save(struct reader *r);
+[[nodiscard]] int reader_save(struct reader *r);
+[[nodiscard]] int reader_end_save(struct reader *r);
 bool reader_pass(struct reader *r);
 
 /* lineage.c */
@@ -265,27 +265,27 @@ static inline bool lineage_is_known(const struct reader *r)
 uint64_t lineage_kept(const struct paxos_channel_journal *j, uint64_t instance);
 uint64_t lineage_at(const struct reader *r, uint64_t instance);
 int lineage_learn(struct reader *r);
-int lineage_check(struct reader *r);
+[[nodiscard]] int lineage_check(struct reader *r);
 
 /* flushed.c */
 
 bool reader_fills(const struct reader *r, uint64_t from, uint64_t to, double fraction);
 bool flushed_is_due(const struct reader *r);
-int flushed_begin(struct reader *r);
+[[nodiscard]] int flushed_begin(struct reader *r);
 void flushed_withdraw(struct reader *r);
 void flushed_quarantine(struct reader *r, enum paxosnl_quarantine what);
-int flushed_tell_quarantine(struct reader *r);
+[[nodiscard]] int flushed_tell_quarantine(struct reader *r);
 void flushed_resume(struct reader *r);
 void flushed_disown(struct reader *r);
-int flushed_store(struct reader *r);
+[[nodiscard]] int flushed_store(struct reader *r);
 void flushed_stall(struct reader *r);
 void flushed_end(struct reader *r);
 
 int view_step(struct view *v, struct paxosnl *nl, const char *group);
 
 int registry_read(struct paxosnl *nl, const char *group, struct registry *registry);
-int registry_submit(const struct store *st, enum registry_verb verb, uint32_t timeout,
-		    uint64_t *instance);
+[[nodiscard]] int registry_submit(const struct store *st, enum registry_verb verb, uint32_t timeout,
+				  uint64_t *instance);
 
 bool entry_has_topic(const struct paxosnl_entry *entry, const char *topic,
 		     struct paxosnl_entry *value, char name[PAXOSNL_NAME_MAX + 1]);

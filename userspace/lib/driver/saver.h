@@ -13,6 +13,6 @@ struct saver *saver_begin_report(const struct reader *r);
 bool saver_cancel(struct saver *s);
 bool saver_is_heeded(const struct saver *s, const struct store *st);
 bool saver_has_finished(struct saver *s, const struct store *st);
-int saver_end(struct saver *s, struct paxosnl *nl, uint64_t *instance);
+[[nodiscard]] int saver_end(struct saver *s, struct paxosnl *nl, uint64_t *instance);
 
 #endif /* PAXOSNL_SAVER_H */

@@ -55,7 +55,7 @@ const char *access_root(void);
 int access_address_in(const char *root, const char *group, const char *file,
 		      struct sockaddr_un *address);
 int access_address(const char *group, const char *file, struct sockaddr_un *address);
-int access_send(int fd, const void *bytes, size_t length, int passed, int timeout);
+[[nodiscard]] int access_send(int fd, const void *bytes, size_t length, int passed, int timeout);
 int access_receive(int fd, void *bytes, size_t length, int *passed, int timeout);
 
 void access_alias(uint8_t alias[PAXOS_ACCESS_ALIAS], const uint8_t secret[16]);

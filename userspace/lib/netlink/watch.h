@@ -27,7 +27,7 @@ int watch_roster(struct paxosnl *nl, const char *name, struct paxos_channel_rost
 int watch_scrub(struct paxosnl *nl, struct paxos_channel_scrub *scrub);
 int watch_journal(struct paxosnl *nl, const char *name, struct paxos_channel_journal *journal);
 int watch_hash(struct paxosnl *nl, const char *name, uint64_t instance, uint64_t *hash);
-int watch_check_hash(struct paxosnl *nl, uint64_t instance, uint64_t hash);
+[[nodiscard]] int watch_check_hash(struct paxosnl *nl, uint64_t instance, uint64_t hash);
 int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t *instance);
 uint32_t watch_lineage(const struct paxos_channel_status *s);
 void watch_describe(struct paxosnl_group *g, const struct paxosnl_group *known,

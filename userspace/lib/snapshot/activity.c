@@ -123,7 +123,8 @@ static void activity_write_progress(const struct store *st, uint64_t time)
 
 	if (fd < 0)
 		return;
-	snapshot_write_at(fd, &time, sizeof(time), PROGRESS_AT);
+	/* Without this, the save only seems to make no progress. */
+	(void)snapshot_write_at(fd, &time, sizeof(time), PROGRESS_AT);
 	close(fd);
 }
 

@@ -89,9 +89,10 @@ static int slot_claim(struct store *st, struct condition_slot *slot)
 	if (fd < 0)
 		return store_error(st, -errno, "open", CONDITIONS);
 	slot->fd = fd;
+	/* If this fails, the parent's last report shows until the parent ends. */
 	if (slot->is_inherited)
-		snapshot_write_at(fd, &(uint8_t){ SLOT_ABANDONED }, 1,
-				  (uint64_t)slot_mark_at(slot->index));
+		(void)snapshot_write_at(fd, &(uint8_t){ SLOT_ABANDONED }, 1,
+					(uint64_t)slot_mark_at(slot->index));
 	slot->is_inherited = false;
 	for (slot->index = 0; slot->index < CONDITIONS_MAX; slot->index++) {
 		rc = lock_bytes(fd, F_WRLCK, slot->index * SLOT, 1);

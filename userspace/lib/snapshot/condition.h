@@ -58,7 +58,8 @@ struct condition_slot {
 	bool is_inherited;
 };
 
-int store_show_condition(struct store *st, struct condition_slot *slot, const struct condition *c);
+[[nodiscard]] int store_show_condition(struct store *st, struct condition_slot *slot,
+				       const struct condition *c);
 void condition_release(struct condition_slot *slot);
 int store_find_conditions(const struct store *st, struct condition all[CONDITIONS_MAX]);
 struct vitals store_vitals(const struct store *st);

@@ -177,8 +177,9 @@ void reader_keep_sessions(struct store *st, uint64_t trim)
 	snapshot_close(&s);
 	if (kept)
 		return;
+	/* Without the file, readers go on after the snapshot. A full disk must not stop a trim. */
 	if (!reader_sessions(st, trim, &t))
-		store_save_sessions(st, t);
+		(void)store_save_sessions(st, t);
 	paxosnl_sessions_close(t);
 }
 

@@ -111,7 +111,7 @@ static void quarantine_prepare(struct store *st)
 		return;
 	if (s.has_state || s.durable)
 		store_note_application(st);
-	store_keep_sessions(st, &s, st->group.trim);
+	(void)store_keep_sessions(st, &s, st->group.trim);
 	snapshot_close(&s);
 }
 
@@ -132,7 +132,8 @@ static int quarantine_diverged(struct store *st, struct quarantine *q)
 	if (quarantine_open(st, "diverged", &s)) {
 		q->diverged = snapshot_digest(&s);
 		q->carried = (struct rejections){ .count = 0 };
-		snapshot_state_digest(&s, &q->diverged_state);
+		/* An error leaves 0, for "not known". */
+		(void)snapshot_state_digest(&s, &q->diverged_state);
 	}
 	snapshot_close(&s);
 	return 0;

@@ -100,38 +100,44 @@ struct snapshot {
 
 /* snapshot.c: one file */
 
-int snapshot_write(int fd, const struct paxos_base *base, const struct paxosnl_sessions *t,
-		   const struct label *label, paxosnl_state_cb save, void *data);
-int snapshot_write_leaving(int fd, uint64_t reserve, const struct paxos_base *base,
-			   const struct paxosnl_sessions *t, const struct label *label,
-			   paxosnl_state_cb save, void *data);
-int snapshot_check_room(int fd, uint64_t bytes, uint64_t reserve);
-int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
-int snapshot_write_block(int fd, const void *bytes, size_t length, uint64_t block);
-int snapshot_parse(struct snapshot *s);
+[[nodiscard]] int snapshot_write(int fd, const struct paxos_base *base,
+				 const struct paxosnl_sessions *t, const struct label *label,
+				 paxosnl_state_cb save, void *data);
+[[nodiscard]] int snapshot_write_leaving(int fd, uint64_t reserve, const struct paxos_base *base,
+					 const struct paxosnl_sessions *t,
+					 const struct label *label, paxosnl_state_cb save,
+					 void *data);
+[[nodiscard]] int snapshot_check_room(int fd, uint64_t bytes, uint64_t reserve);
+[[nodiscard]] int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
+[[nodiscard]] int snapshot_write_block(int fd, const void *bytes, size_t length, uint64_t block);
+[[nodiscard]] int snapshot_parse(struct snapshot *s);
 void snapshot_hide_secrets(struct snapshot *s, uint64_t hash);
-int snapshot_open(struct snapshot *s, int fd);
-int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size);
+[[nodiscard]] int snapshot_open(struct snapshot *s, int fd);
+[[nodiscard]] int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size);
 uint64_t snapshot_peek(int fd);
 uint64_t snapshot_digest(const struct snapshot *s);
-int snapshot_state_digest(const struct snapshot *s, uint64_t *digest);
+[[nodiscard]] int snapshot_state_digest(const struct snapshot *s, uint64_t *digest);
 void snapshot_close(struct snapshot *s);
 size_t snapshot_block_length(const struct snapshot *s, uint64_t block);
-bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const void *bytes);
-int snapshot_read_unverified(const struct snapshot *s, int fd, uint64_t block, void *bytes);
-int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block, void *bytes);
-int snapshot_read_state(struct snapshot *s, paxosnl_state_cb load, void *data);
-int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t);
-int snapshot_read_label(struct snapshot *s, struct label *label);
-int snapshot_copy(struct snapshot *s, int to);
+[[nodiscard]] bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block,
+					    const void *bytes);
+[[nodiscard]] int snapshot_read_unverified(const struct snapshot *s, int fd, uint64_t block,
+					   void *bytes);
+[[nodiscard]] int snapshot_read_block(const struct snapshot *s, int fd, uint64_t block,
+				      void *bytes);
+[[nodiscard]] int snapshot_read_state(struct snapshot *s, paxosnl_state_cb load, void *data);
+[[nodiscard]] int snapshot_read_sessions(struct snapshot *s, struct paxosnl_sessions *t);
+[[nodiscard]] int snapshot_read_label(struct snapshot *s, struct label *label);
+[[nodiscard]] int snapshot_copy(struct snapshot *s, int to);
 
 /* spool.c: the state of a service in a file of its own; only spool_error() leaves a text */
 
 int spool_open(const char *dir);
 int spool_error(struct paxosnl *nl, int error);
-int spool_fill(int fd, paxosnl_file_cb cb, void *data);
-int spool_save_cb(FILE *to, void *fd);
-int spool_copy(const char *dir, uint64_t reserve, struct snapshot *s, struct snapshot *copy);
+[[nodiscard]] int spool_fill(int fd, paxosnl_file_cb cb, void *data);
+[[nodiscard]] int spool_save_cb(FILE *to, void *fd);
+[[nodiscard]] int spool_copy(const char *dir, uint64_t reserve, struct snapshot *s,
+			     struct snapshot *copy);
 
 /* base.c: requests to the kernel */
 
@@ -153,8 +159,10 @@ struct transfer_key {
 };
 
 int base_get(struct paxosnl *nl, const char *group, uint64_t instance, struct paxos_base *base);
-int base_put(struct paxosnl *nl, uint8_t command, const char *group, const struct snapshot *s);
-int base_put_entry(struct paxosnl *nl, const char *group, const struct paxosnl_entry *entry);
+[[nodiscard]] int base_put(struct paxosnl *nl, uint8_t command, const char *group,
+			   const struct snapshot *s);
+[[nodiscard]] int base_put_entry(struct paxosnl *nl, const char *group,
+				 const struct paxosnl_entry *entry);
 int base_derive_key(struct paxosnl *nl, const char *group, struct transfer_key *key);
 
 /* directory.c: the directory of a node */
@@ -180,29 +188,32 @@ const char *store_path(const struct store *st, const char *file, char path[PATH_
 int store_error(struct store *st, int error, const char *verb, const char *file);
 int store_lock(struct store *st, const char *file, int how);
 void store_unlock(int lock);
-int store_sync(const char *dir);
-int store_flush(struct store *st);
+[[nodiscard]] int store_sync(const char *dir);
+[[nodiscard]] int store_flush(struct store *st);
 int store_find(struct store *st, struct snapshot *s);
 bool store_is_empty(const struct store *st);
 bool store_is_later(const struct store *st);
 int store_find_sessions(struct store *st, struct snapshot *s);
-int store_write_stateless(struct store *st, const char *file, const struct paxosnl_sessions *t,
-			  const struct label *label);
-int store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
-int store_set_damaged(struct store *st, const char *file, const char *aside, int fd, int how);
+[[nodiscard]] int store_write_stateless(struct store *st, const char *file,
+					const struct paxosnl_sessions *t,
+					const struct label *label);
+[[nodiscard]] int store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
+[[nodiscard]] int store_set_damaged(struct store *st, const char *file, const char *aside, int fd,
+				    int how);
 int store_unreadable(struct store *st, const struct snapshot *s, int error);
-int store_commit(struct store *st, const char *file, const struct snapshot *s);
-int store_commit_sessions(struct store *st, const char *file, const struct snapshot *s);
-int store_import(struct store *st, struct snapshot *s);
+[[nodiscard]] int store_commit(struct store *st, const char *file, const struct snapshot *s);
+[[nodiscard]] int store_commit_sessions(struct store *st, const char *file,
+					const struct snapshot *s);
+[[nodiscard]] int store_import(struct store *st, struct snapshot *s);
 int label_refuse(struct paxosnl *nl, const char *what, const struct label *found,
 		 const struct label *own);
-int store_check_label(struct store *st, struct snapshot *s, const struct label *own);
-int store_save(struct store *st, const struct paxosnl_sessions *t, const struct label *label,
-	       paxosnl_state_cb save, void *data);
-int store_save_beside(struct store *st, const struct paxos_base *base,
-		      const struct paxosnl_sessions *t, const struct label *label,
-		      paxosnl_state_cb save, void *data);
-int store_install(struct store *st, const struct snapshot *s);
+[[nodiscard]] int store_check_label(struct store *st, struct snapshot *s, const struct label *own);
+[[nodiscard]] int store_save(struct store *st, const struct paxosnl_sessions *t,
+			     const struct label *label, paxosnl_state_cb save, void *data);
+[[nodiscard]] int store_save_beside(struct store *st, const struct paxos_base *base,
+				    const struct paxosnl_sessions *t, const struct label *label,
+				    paxosnl_state_cb save, void *data);
+[[nodiscard]] int store_install(struct store *st, const struct snapshot *s);
 
 /* durable.c: the position of a service that keeps its state on disk */
 
@@ -212,23 +223,26 @@ bool store_has_position(const struct store *st);
 bool store_is_below(const struct store *st, uint64_t instance);
 int store_find_newest(struct store *st, struct snapshot *s);
 uint64_t store_saved(struct store *st);
-int durable_check_label(struct store *st, struct snapshot *durable, const struct label *own);
-int store_note_durable(struct store *st, uint64_t instance, const struct label *label);
-int store_withdraw_durable(struct store *st, uint64_t instance, const struct label *label);
+[[nodiscard]] int durable_check_label(struct store *st, struct snapshot *durable,
+				      const struct label *own);
+[[nodiscard]] int store_note_durable(struct store *st, uint64_t instance,
+				     const struct label *label);
+[[nodiscard]] int store_withdraw_durable(struct store *st, uint64_t instance,
+					 const struct label *label);
 bool store_has_sessions(struct store *st, uint64_t trim);
-int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t trim);
+[[nodiscard]] int store_keep_sessions(struct store *st, struct snapshot *durable, uint64_t trim);
 
 /* quarantine.c: states and snapshots that the application has declared bad */
 
 struct quarantine store_quarantine(const struct store *st);
-int store_quarantine_state(struct store *st, enum paxosnl_quarantine what,
-			   const struct label *label);
-int store_end_quarantine(struct store *st);
+[[nodiscard]] int store_quarantine_state(struct store *st, enum paxosnl_quarantine what,
+					 const struct label *label);
+[[nodiscard]] int store_end_quarantine(struct store *st);
 bool store_keeps_rejected(struct store *st);
-int store_reject(struct store *st, uint64_t digest, const struct label *label);
+[[nodiscard]] int store_reject(struct store *st, uint64_t digest, const struct label *label);
 uint64_t store_end_rejections(struct store *st, uint64_t instance, const struct label *label);
-int store_check_fetched(struct store *st, const struct snapshot *s);
-int store_check_recall(struct store *st, uint64_t recalls);
+[[nodiscard]] int store_check_fetched(struct store *st, const struct snapshot *s);
+[[nodiscard]] int store_check_recall(struct store *st, uint64_t recalls);
 
 /* activity.c: what that service is doing */
 
@@ -246,9 +260,10 @@ int store_begin_saving(struct store *st);
 void store_end_saving(int fd);
 bool store_is_saving(struct store *st);
 int store_keep_running(struct store *st, int *fd);
-int store_fix_base(struct store *st, uint64_t instance, const struct label *label, struct fixed *f);
+[[nodiscard]] int store_fix_base(struct store *st, uint64_t instance, const struct label *label,
+				 struct fixed *f);
 void store_note_progress(const struct store *st);
-int store_keep_after(struct store *st, uint64_t instance, bool needed);
+[[nodiscard]] int store_keep_after(struct store *st, uint64_t instance, bool needed);
 void store_heed_saves(int lock);
 bool store_heeds_save(const struct store *st, const struct fixed *f);
 bool activity_is_attached(const struct store *st);
@@ -281,11 +296,11 @@ void store_note_unsaved(const struct store *st, int error);
 void store_note_need(const struct store *st);
 void store_note_busy(const struct store *st);
 void store_note_application(const struct store *st);
-int store_require_application(struct store *st);
-int store_flush_mark(struct store *st);
-int store_forget_application(const struct store *st);
+[[nodiscard]] int store_require_application(struct store *st);
+[[nodiscard]] int store_flush_mark(struct store *st);
+[[nodiscard]] int store_forget_application(const struct store *st);
 uint64_t store_retired(const struct store *st);
-int store_note_retired(const struct store *st, uint64_t below);
+[[nodiscard]] int store_note_retired(const struct store *st, uint64_t below);
 void store_renew_application(const struct store *st);
 void store_announce_application(struct store *st);
 struct trim_view store_mark_view(const struct store *st);
@@ -303,7 +318,7 @@ uint64_t want_read_copied(const struct store *st);
 struct disk_facts space_read_disk(const struct store *st, uint64_t device);
 uint64_t store_lacks_room(const struct store *st, uint64_t bytes);
 uint64_t store_reserve(const struct store *st);
-int store_make_room(struct store *st);
+[[nodiscard]] int store_make_room(struct store *st);
 
 /* view.c: one reading of the directory */
 
@@ -348,23 +363,25 @@ struct failed {
 
 const char *store_failed_file(bool saves);
 int store_find_failed(const struct store *st, bool saves, struct failed *f);
-int store_note_failed(struct store *st, bool saves, uint64_t instance, const struct label *label);
-int store_note_passed(struct store *st, bool saves, uint64_t instance, const struct label *label,
-		      uint64_t *ahead);
+[[nodiscard]] int store_note_failed(struct store *st, bool saves, uint64_t instance,
+				    const struct label *label);
+[[nodiscard]] int store_note_passed(struct store *st, bool saves, uint64_t instance,
+				    const struct label *label, uint64_t *ahead);
 
 /* remote.c: the store of a handle that goes through the service; @op is an enum paxos_access_op */
 
 bool remote_is_away(int error);
 int remote_find(struct store *st, uint32_t op, uint64_t file, struct snapshot *s);
-int remote_read_block(const struct snapshot *s, uint64_t block, void *bytes);
-int remote_save(struct store *st, uint64_t instance, const struct label *label,
-		paxosnl_state_cb save, void *data);
-int remote_fix_base(struct store *st, uint64_t instance, const struct label *label);
-int remote_upload(struct paxosnl *nl, int fd, paxosnl_state_cb save, void *data);
+[[nodiscard]] int remote_read_block(const struct snapshot *s, uint64_t block, void *bytes);
+[[nodiscard]] int remote_save(struct store *st, uint64_t instance, const struct label *label,
+			      paxosnl_state_cb save, void *data);
+[[nodiscard]] int remote_fix_base(struct store *st, uint64_t instance, const struct label *label);
+[[nodiscard]] int remote_upload(struct paxosnl *nl, int fd, paxosnl_state_cb save, void *data);
 int remote_keep_running(struct store *st, int *fd);
 void remote_note_progress(const struct store *st);
 void remote_mark(const struct store *st, uint32_t op);
-int remote_durable(struct store *st, uint32_t op, uint64_t instance, const struct label *label);
+[[nodiscard]] int remote_durable(struct store *st, uint32_t op, uint64_t instance,
+				 const struct label *label);
 int remote_begin_saving(struct store *st);
 bool remote_is_saving(struct store *st);
 
@@ -384,11 +401,12 @@ int reader_sessions(struct store *st, uint64_t upto, struct paxosnl_sessions **t
 void reader_keep_sessions(struct store *st, uint64_t trim);
 int snapshot_sessions_at(struct store *st, uint64_t instance, bool has_state,
 			 struct paxosnl_sessions **tp);
-int snapshot_save_frozen(struct store *st, const struct fixed *f, const struct paxosnl_sessions *t,
-			 const struct label *label, paxosnl_state_cb save, void *data);
-int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
-		     const struct label *label, paxosnl_state_cb save, void *data);
-int snapshot_save_table(struct store *st, const struct paxosnl_sessions *t,
-			const struct label *label, paxosnl_state_cb save, void *data);
+[[nodiscard]] int snapshot_save_frozen(struct store *st, const struct fixed *f,
+				       const struct paxosnl_sessions *t, const struct label *label,
+				       paxosnl_state_cb save, void *data);
+[[nodiscard]] int snapshot_save_as(struct paxosnl *nl, const char *group, uint64_t instance,
+				   const struct label *label, paxosnl_state_cb save, void *data);
+[[nodiscard]] int snapshot_save_table(struct store *st, const struct paxosnl_sessions *t,
+				      const struct label *label, paxosnl_state_cb save, void *data);
 
 #endif /* PAXOSNL_SNAPSHOT_H */

@@ -69,18 +69,28 @@ bool want_read(const struct store *st, const char *file, void *bytes, size_t len
 	return want_read_some(st, file, bytes, length) == (ssize_t)length;
 }
 
-static void want_write(const struct store *st, const char *file, const void *bytes, size_t length,
-		       bool flush)
+/* Returns 0 or a negative errno. */
+[[nodiscard]] static int want_write(const struct store *st, const char *file, const void *bytes,
+				    size_t length, bool flush)
 {
 	char path[PATH_MAX];
 	const int fd = open(store_path(st, file, path),
 			    O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644);
+	int rc;
 
 	if (fd < 0)
-		return;
-	if (!snapshot_write_at(fd, bytes, length, 0) && flush)
-		fdatasync(fd);
+		return -errno;
+	rc = snapshot_write_at(fd, bytes, length, 0);
+	if (!rc && flush && fdatasync(fd))
+		rc = -errno;
 	close(fd);
+	return rc;
+}
+
+/* Write a file that a power cut may lose. Its readers cope with that, and so with an error. */
+static void want_hint(const struct store *st, const char *file, const void *bytes, size_t length)
+{
+	(void)want_write(st, file, bytes, length, false);
 }
 
 struct save_request want_read_request(const struct store *st)
@@ -114,7 +124,7 @@ void store_ask_save(const struct store *st)
 	request = want_read_request(st);
 	application_ask(&request, nl_now());
 	w = (struct wanted){ request.first, request.last.at };
-	want_write(st, "wanted", &w, sizeof(w), false);
+	want_hint(st, "wanted", &w, sizeof(w));
 }
 
 bool store_save_is_asked(const struct store *st)
@@ -150,8 +160,9 @@ void store_note_unsaved(const struct store *st, int error)
 	u.room = error == -ENOSPC ? room.free : 0;
 	if (u.room == UINT64_MAX)
 		u.room = 0;
-	snapshot_write_at(fd, (char *)&u + sizeof(u.wanted), sizeof(u) - sizeof(u.wanted),
-			  sizeof(u.wanted));
+	/* The application has the error. The record only tells the members sooner. */
+	(void)snapshot_write_at(fd, (char *)&u + sizeof(u.wanted), sizeof(u) - sizeof(u.wanted),
+				sizeof(u.wanted));
 	close(fd);
 }
 
@@ -161,7 +172,7 @@ void store_note_need(const struct store *st)
 	const uint64_t now = nl_now();
 
 	if (store_has_position(st))
-		want_write(st, "needed", &now, sizeof(now), false);
+		want_hint(st, "needed", &now, sizeof(now));
 }
 
 struct stamp want_read_stamp(const struct store *st, const char *file)
@@ -178,7 +189,7 @@ void store_note_busy(const struct store *st)
 {
 	const uint64_t now = nl_now();
 
-	want_write(st, "saving", &now, sizeof(now), false);
+	want_hint(st, "saving", &now, sizeof(now));
 }
 
 /* Count the parts of the mark that fit the group. An earlier release wrote only the identity. */
@@ -207,7 +218,8 @@ static void want_write_mark(const struct store *st)
 
 	memcpy(m.identity, st->group.identity, sizeof(m.identity));
 	memcpy(m.incarnation, st->group.incarnation, sizeof(m.incarnation));
-	want_write(st, "application", &m, sizeof(m), true);
+	/* store_require_application() and store_flush_mark() check the mark before it counts. */
+	(void)want_write(st, "application", &m, sizeof(m), true);
 }
 
 /* Record that the node needs snapshots with an application's state. This needs the identity. */
@@ -271,8 +283,7 @@ int store_note_retired(const struct store *st, uint64_t below)
 	struct retirement r = { .below = below };
 
 	memcpy(r.identity, st->group.identity, sizeof(r.identity));
-	want_write(st, "retirement", &r, sizeof(r), true);
-	return store_retired(st) == below ? store_sync(st->dir) : -EIO;
+	return want_write(st, "retirement", &r, sizeof(r), true) ? : store_sync(st->dir);
 }
 
 /* Update a mark of which one part has changed, before the other one changes too. */
@@ -299,7 +310,7 @@ void store_note_answers(const struct store *st, const struct answers *a)
 	const struct answers old = store_answers(st);
 
 	if (old.ever != a->ever || old.awaited != a->awaited)
-		want_write(st, "answers", a, sizeof(*a), false);
+		want_hint(st, "answers", a, sizeof(*a));
 }
 
 /* Would "trim auto" trim for the first time, and without the state of an application? */
@@ -346,7 +357,7 @@ struct trim_view store_mark_view(const struct store *st)
 /* Record that the snapshot of @instance comes from a member. */
 void store_note_copy(const struct store *st, uint64_t instance)
 {
-	want_write(st, "copied", &instance, sizeof(instance), false);
+	want_hint(st, "copied", &instance, sizeof(instance));
 }
 
 /* Returns UINT64_MAX if no snapshot has come from a member. */
@@ -362,7 +373,8 @@ void store_note_skipped(const struct store *st, uint64_t instance)
 	struct skipped s = { .instance = instance };
 
 	memcpy(s.incarnation, st->group.incarnation, sizeof(s.incarnation));
-	want_write(st, "skipped", &s, sizeof(s), true);
+	/* Without the record, the entries count as trimmed. The node must catch up in any case. */
+	(void)want_write(st, "skipped", &s, sizeof(s), true);
 }
 
 /*

@@ -162,8 +162,9 @@ static int load_snapshots(struct load *l)
 	if (!b->sessions.base)
 		return EXIT_DONE;
 	error = paxosnl_sessions_open(&table, 1) ? : snapshot_read_sessions(&b->sessions, table);
-	if (!error)
-		store_save_sessions(&st, table);
+	/* The kernel refuses a table from outside the restored log, which no reader needs. */
+	if (!error && store_save_sessions(&st, table) && !paxosnl_refused(st.nl))
+		fail("warning: %s, so readers will begin after the snapshot", paxosnl_error(st.nl));
 	paxosnl_sessions_close(table);
 	return error ? fail("cannot read \"%s\": %s", b->path, strerror(-error)) : EXIT_DONE;
 }

@@ -189,9 +189,12 @@ static void step_tidy(struct helper *h, struct rebuild_view *v, struct snapshot 
 	    whole && !group_filling(g) && leader_of(h->ctl, h->st.name) &&
 	    application_register(&h->st, s))
 		h->registered = s->instance;
-	/* The file is missing after the node has installed @s. The application resumes by it. */
+	/*
+	 * The file is missing after the node has installed @s. The application resumes by it. After
+	 * an error, the next round tries again.
+	 */
 	if (s->durable && whole && s->instance <= g->prefix)
-		store_keep_sessions(&h->st, s, g->trim);
+		(void)store_keep_sessions(&h->st, s, g->trim);
 	if (h->machine.status.phase > PHASE_PASSED)
 		return;
 	if (!access(store_path(&h->st, "partial", path), F_OK) && helper_members(h, v) <= g->prefix)

@@ -168,8 +168,9 @@ static int set_aside(struct store *st, enum scrub_file file, struct snapshot *s)
 
 	if (had_state)
 		store_note_application(st);
+	/* The damaged file must go even if its sessions are lost. */
 	if (file == SCRUB_SNAPSHOT && s->base && !store_update(st))
-		store_keep_sessions(st, s, st->group.trim);
+		(void)store_keep_sessions(st, s, st->group.trim);
 	rc = store_set_damaged(st, files[file].name, files[file].aside, s->fd, LOCK_EX);
 	if (!rc && had_state && store_has_position(st) && store_is_empty(st) &&
 	    !store_lacks_room(st, size_of(s)))

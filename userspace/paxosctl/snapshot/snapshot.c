@@ -90,7 +90,8 @@ static void snapshot_print(struct print *p, const char *path, struct snapshot *s
 	print_number(p, "horizon", ", horizon", s->horizon);
 	if (s->has_state)
 		print_number(p, "state", ", bytes of the application", s->state);
-	snapshot_read_label(s, &label);
+	/* The label stays empty if its block is damaged, which the check of all blocks reports. */
+	(void)snapshot_read_label(s, &label);
 	print_name(p, "application", ", name", label.name);
 	print_name(p, "topic", ", topic", label.topic);
 	if (durable)

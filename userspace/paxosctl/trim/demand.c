@@ -17,8 +17,9 @@ bool demand_service(struct snapshot *s, char name[PAXOSNL_NAME_MAX + 1])
 	const char *raw;
 	char *text;
 
+	/* The name is only for messages, and stays empty after an error. */
 	if (s->durable)
-		snapshot_read_label(s, &label);
+		(void)snapshot_read_label(s, &label);
 	raw = *label.name ? label.name : label.topic;
 	text = escape(raw, strlen(raw));
 	snprintf(name, PAXOSNL_NAME_MAX + 1, "%s", text ? : "");
