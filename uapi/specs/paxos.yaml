@@ -749,7 +749,7 @@ attribute-sets:
         name: cause
         type: u32
         enum: cause
-        doc: The reason in the attribute why, for programs. Modules before 0.4 lack it.
+        doc: The reason in the attribute why, for programs.
       -
         name: encrypt
         type: u32
@@ -787,7 +787,7 @@ attribute-sets:
         type: u32
         doc: >-
           Interval in ms at which the stored data of this node is to be verified, from
-          scrub-min to scrub-max; 0 = only on request. Modules before 0.8 lack it.
+          scrub-min to scrub-max; 0 = only on request.
       -
         name: scrub-request
         type: u64
@@ -798,7 +798,7 @@ attribute-sets:
         name: faults
         type: u32
         enum: fault
-        doc: The lasting faults of this node; absent if there is none, and before 0.8.
+        doc: The lasting faults of this node; absent if there is none.
       -
         name: standing
         type: u32
@@ -978,7 +978,7 @@ attribute-sets:
         type: string
         doc: >-
           Version of the member's module; absent if the member has not told it since
-          it last started. Version 0.1 does not tell it.
+          it last started.
       -
         name: leaves
         type: flag

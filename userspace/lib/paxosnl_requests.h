@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * libpaxosnl, part 2: requests and building blocks. Applications need only paxosnl.h.
+ * This part is unstable: the next release may make it private.
  *
  * The main tasks and their functions:
  *
