@@ -343,60 +343,6 @@ static void truncated_access_file_allows_nothing(void)
 	unlink(path);
 }
 
-static int check_for_0_2(const char *suffix, const char *text)
-{
-	return stored_check_for_0_2("demo", suffix, text, strlen(text));
-}
-
-static void words_that_0_2_lacks_are_refused(void)
-{
-	static const char * const later[] = {
-		"group add demo id 7 novel\n", "group add demo journal \"/a b\" novel 1\n",
-		"group add demo trim novel", "group add demo addr 10.0.0.1", "group set demo\n",
-		GROUP "member add demo node 1 novel\n", GROUP "state novel\n", GROUP "novel 1\n",
-		"allow user 0\n",
-	};
-	size_t i;
-
-	check(!check_for_0_2(STORED_CONF, "# any words\n" GROUP STATE MEMBERS BATCH_END "\n"));
-	check(!check_for_0_2(STORED_CONF, "group add new dev new key \"/a new\" local [::1]:1"));
-	for (i = 0; i < ARRAY_SIZE(later); i++)
-		check(check_for_0_2(STORED_CONF, later[i]) == EXIT_REFUSED);
-	check(!check_for_0_2(STORED_ACCESS, "allow read user 0 group 0 mode 0600\n"));
-	check(check_for_0_2(STORED_ACCESS, "allow user 0 novel 1\n") == EXIT_REFUSED);
-	check(!check_for_0_2(STORED_KEY, "ffee\n"));
-}
-
-static void each_value_of_0_2_is_stored(void)
-{
-	static const char * const settings[] = {
-		"trim manual", "trim auto", "trim after-snapshot", "trim keep 0", "learner",
-		"manual-return", "dev eth0 dscp 46 fwmark 0xff", "heartbeat 6 timeout 20 30",
-		"window 3 window-bytes 40000 log-size 5G", "quorum 1 4 quorum 2 2",
-		"fast quorum fast 5",
-	};
-	char text[256];
-	FILE *file;
-	size_t i;
-
-	for (i = 0; i < 2 * ARRAY_SIZE(settings); i++) {
-		snprintf(text, sizeof(text), "%s %s", settings[i / 2],
-			 i % 2 ? "volatile auth none" : "journal /j key /k");
-		parse_spec(&s.spec, text);
-		/* The strings were in the stack of parse_spec(). */
-		s.spec.group.name = "g";
-		s.spec.group.journal_file = "/j";
-		s.spec.group.key_file = "/k";
-		file = fmemopen(text, sizeof(text), "w");
-		group_batch_add(file, &s.spec.group, &s.spec.path);
-		check(!fclose(file) && !check_for_0_2(STORED_CONF, text));
-	}
-	check(!check_for_0_2(STORED_CONF,
-			     "member add g node 1 addr [fd00::1]:9 learner timeout 5"));
-	check(!check_for_0_2(STORED_CONF, "state founded joining 4 membership 5 pending"));
-	check(!check_for_0_2(STORED_ACCESS, "allow user alice group staff mode 0660 size 8M"));
-}
-
 int main(void)
 {
 	char path[PATH_MAX], pattern[] = "/tmp/stored_test.XXXXXX";
@@ -421,8 +367,6 @@ int main(void)
 	run(keys_that_are_set_aside_stay);
 	run(unreachable_files_are_not_absent);
 	run(truncated_access_file_allows_nothing);
-	run(words_that_0_2_lacks_are_refused);
-	run(each_value_of_0_2_is_stored);
 	rmdir(stored_path("", "", path));
 	rmdir(root);
 	return finish();

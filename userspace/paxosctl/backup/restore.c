@@ -133,20 +133,11 @@ static int restore_check_jump(const struct restore *r)
 	return EXIT_REFUSED;
 }
 
-/* An older module would take the restored group for the old one. */
 static int restore_check_fold(const struct restore *r)
 {
-	struct versions v;
-
-	if (!r->b.fold.done)
+	if (!r->b.fold.done || !r->b.fold.loses || r->lossy)
 		return EXIT_DONE;
-	versions_read(&v, "");
-	if (*v.loaded && strverscmp(v.loaded, "0.4") < 0)
-		fail("a fifth restore needs the module of release 0.4 or later: run \"paxosctl module reload\"");
-	else if (r->b.fold.loses && !r->lossy)
-		fail("nothing is restored, because that may lose data as the warning says: add \"lossy\" on each host to accept that");
-	else
-		return EXIT_DONE;
+	fail("nothing is restored, because that may lose data as the warning says: add \"lossy\" on each host to accept that");
 	return EXIT_REFUSED;
 }
 

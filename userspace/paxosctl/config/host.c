@@ -40,7 +40,7 @@ static off_t own_release(void)
 /*
  * Become the service of this network namespace. Returns a descriptor, or -1 after an error. Unlike
  * flock(), this kind of lock names its process, and children do not inherit it. Its length is the
- * service's release, or 0 for release 0.2.
+ * service's release.
  */
 int service_claim(void)
 {
@@ -75,13 +75,6 @@ pid_t service_pid(void)
 	struct flock lock;
 
 	return lock_is_held(&lock) && lock.l_pid > 0 ? lock.l_pid : 0;
-}
-
-bool service_is_of_0_2(void)
-{
-	struct flock lock;
-
-	return lock_is_held(&lock) && !lock.l_len;
 }
 
 /* Is the service of an earlier release than this tool, or has its program been replaced? */

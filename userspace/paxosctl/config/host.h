@@ -10,7 +10,6 @@
 
 int service_claim(void);
 pid_t service_pid(void);
-bool service_is_of_0_2(void);
 bool service_is_outdated(void);
 int service_notify(const char *text);
 bool stored_are_for_here(const struct ctl *ctl);

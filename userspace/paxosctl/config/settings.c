@@ -233,7 +233,6 @@ static void setting_print(FILE *file, const struct setting *s, const struct grou
 	const uint64_t number = setting_number(s, spec);
 	char address[ADDRESS_MAX];
 
-	/* Release 0.7 refuses a file that has "scrub". */
 	if (!number || (s->type == ARG_SCRUB && number == PAXOS_SCRUB_DEFAULT))
 		return;
 	fprintf(file, " %s", s->offset == AT(plaintext) ? BATCH_PLAINTEXT : s->keyword);

@@ -293,15 +293,11 @@ int stored_write_file(const char *name, const char *suffix, const void *bytes, s
 {
 	const bool is_key = !strcmp(suffix, STORED_KEY) || !strcmp(suffix, STORED_OLD_KEY);
 	char path[PATH_MAX], fresh[PATH_MAX];
-	int rc;
 
 	if (file_equals(stored_path(name, suffix, path), bytes, length))
 		return EXIT_DONE;
 	if (held.error)
 		return fail("cannot write \"%s\": %s", path, strerror(-held.error));
-	rc = service_is_of_0_2() ? stored_check_for_0_2(name, suffix, bytes, length) : EXIT_DONE;
-	if (rc)
-		return rc;
 	stored_path(name, FRESH, fresh);
 	return replace_by(path, open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), fresh,
 			  bytes, length, is_key);

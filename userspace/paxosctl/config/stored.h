@@ -80,10 +80,6 @@ int stored_read(const char *name, struct stored *s);
 [[nodiscard]] int stored_write(const struct stored *s);
 [[nodiscard]] int stored_remove(const char *name);
 
-/* readable.c */
-
-int stored_check_for_0_2(const char *name, const char *suffix, const void *bytes, size_t length);
-
 /* current.c */
 
 int stored_observe(struct paxosnl *nl, const char *name, struct stored *s);

@@ -52,7 +52,7 @@ static void check_troubles(struct health *h, const char *group)
 
 static void check_whole_service(struct health *h)
 {
-	if (service_pid() && !report_exists() && !service_is_of_0_2())
+	if (service_pid() && !report_exists())
 		found_warning(h, IS_NO_REPORTS, 0,
 			      "the errors of the service are not known, because it cannot write its reports");
 	if (service_is_outdated())
