@@ -104,18 +104,6 @@ static void each_setting_prints_as_it_was_read(void)
 	}
 }
 
-static void parse_spec(struct group_spec *spec, const char *words)
-{
-	char text[256], **argv;
-	int argc;
-
-	memset(spec, 0, sizeof(*spec));
-	snprintf(text, sizeof(text), "g id 1 node 2 local 10.0.0.2 %s", words);
-	check(!batch_split(text, &argv, &argc));
-	check(!group_parse_as(argc, argv, spec, SETTINGS_STORED));
-	free(argv);
-}
-
 static int print_node(FILE *file, const struct stored *config)
 {
 	stored_print(file, config);
