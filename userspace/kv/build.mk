@@ -50,20 +50,20 @@ $(build)/obj/tests/kv/%.o: $(here)tests/kv/%.c $(kv_generated)/made
 
 # The static library has only the public functions.
 $(build)/paxos-kv: $(kv_objects) $(static)
-	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
+	$(call say,CC)$(link) -o $@ $^ $(kv_libs)
 
 kv_store := $(filter $(addprefix $(build)/obj/kv/,store/% util/% proto/% net/json.o),$(kv_objects))
 
 $(build)/kv_test: override LDFLAGS += -Wl,--wrap=account_find,--wrap=madvise
 $(build)/kv_test: $(filter-out %/audit.o %/damage.o,$(kv_tests)) $(kv_store)
-	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
+	$(call say,CC)$(link) -o $@ $^ $(kv_libs)
 
 $(build)/kv_damage_test: override LDFLAGS += -Wl,--wrap=open64,--wrap=pread64
 $(build)/kv_damage_test: $(filter %/damage.o %/replica.o,$(kv_tests)) $(kv_store)
-	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^ $(kv_libs)
+	$(call say,CC)$(link) -o $@ $^ $(kv_libs)
 
 $(build)/kv_audit_test: $(filter %/audit.o,$(kv_tests) $(kv_store))
-	$(call say,CC)$(CC) $(flags) $(LDFLAGS) -o $@ $^
+	$(call say,CC)$(link) -o $@ $^
 
 .PHONY: install-kv
 install-kv: $(build)/paxos-kv
