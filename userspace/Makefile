@@ -91,8 +91,9 @@ link = $(CC) $(filter-out -fhardened -Wno-hardened -M%,$(flags)) \
 foreign_flags := $(call flags_with,)
 lib_cflags := $(shell $(PKG_CONFIG) --cflags libmnl libsodium)
 lib_libs := $(shell $(PKG_CONFIG) --libs libmnl libsodium) -pthread
-jansson_cflags := $(shell $(PKG_CONFIG) --cflags jansson)
-jansson_libs := $(shell $(PKG_CONFIG) --libs jansson)
+# The tool loads libkmod, libmicrohttpd and libmount only when it needs them.
+ctl_cflags := $(shell $(PKG_CONFIG) --cflags jansson libkmod libseccomp)
+ctl_libs := $(shell $(PKG_CONFIG) --libs jansson libseccomp)
 
 lib_sources := $(wildcard $(here)lib/*.c $(here)lib/*/*.c)
 ctl_sources := $(wildcard $(here)paxosctl/*.c $(here)paxosctl/*/*.c)
@@ -125,7 +126,7 @@ $(build)/obj/lib/%.o: $(here)lib/%.c $(top)/VERSION $(lastword $(MAKEFILE_LIST))
 
 $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(here)paxosctl \
+	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(ctl_cflags) -I$(here)paxosctl \
 		-I$(top)/kmod/core -c -o $@ $<
 
 # The tool uses the code of the module to read journals and to check quorums.
@@ -192,16 +193,16 @@ $(static): $(lib_objects)
 # Link the library into the tool, so that the tool also runs on a host without libpaxosnl.
 $(build)/paxosctl: $(ctl_objects) $(internal)
 	@mkdir -p $(@D)
-	$(call say,CC)$(link) -o $@ $^ $(jansson_libs) $(lib_libs)
+	$(call say,CC)$(link) -o $@ $^ $(ctl_libs) $(lib_libs)
 
 $(build)/demo/paxosctl: $(filter-out %/obj/nodes.o,$(ctl_objects)) $(build)/obj/tests/no_sandbox.o \
 		$(internal)
 	@mkdir -p $(@D)
-	$(call say,CC)$(link) -o $@ $^ $(jansson_libs) $(lib_libs)
+	$(call say,CC)$(link) -o $@ $^ $(ctl_libs) $(lib_libs)
 
 $(build)/obj/tests/%.o: $(here)tests/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(jansson_cflags) -I$(here)paxosctl \
+	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(ctl_cflags) -I$(here)paxosctl \
 		-I$(top)/kmod/core -c -o $@ $<
 
 # Keep the objects of the tests.
@@ -239,7 +240,7 @@ $(build)/admission_test: $(build)/obj/tests/admission_test.o $(here)kv/util/budg
 	$(call say,CC)$(link) -o $@ $^
 
 $(build)/%_test: $(build)/obj/tests/%_test.o $(ctl_parts) $(internal)
-	$(call say,CC)$(link) -o $@ $^ $(jansson_libs) $(lib_libs)
+	$(call say,CC)$(link) -o $@ $^ $(ctl_libs) $(lib_libs)
 
 .PHONY: tests
 tests: all $(tests:%=$(build)/%)

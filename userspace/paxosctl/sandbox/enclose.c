@@ -1,19 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The bounds of a sandbox: its directory, its environment, and the end of its processes. */
 #include <dirent.h>
-#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/filter.h>
 #include <linux/netlink.h>
-#include <linux/seccomp.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -24,13 +19,6 @@
 
 /* The longest path of a socket is that of the service. */
 #define BELOW_ROOT	("/1/" SANDBOX_RUN "//write")
-
-#define LOAD(field) \
-	BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
-#define LOAD_ARG(n) \
-	BPF_STMT(BPF_LD | BPF_W | BPF_ABS, \
-		 offsetof(struct seccomp_data, args[n]) + (htobe32(1) == 1 ? 4 : 0))
-#define SKIP_UNLESS(k, n)	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, k, 0, n)
 
 static char root[SANDBOX_PATH_MAX];
 static json_t *spared;
@@ -77,33 +65,31 @@ void enclose_enter(const struct sandbox *s, uint32_t node)
 		unsetenv("NOTIFY_SOCKET");
 }
 
+static int refuse_module(scmp_filter_ctx filter)
+{
+	const int rc = seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOENT), SCMP_SYS(socket), 2,
+					CONFINE_INT_IS(0, AF_NETLINK),
+					CONFINE_INT_IS(2, NETLINK_GENERIC));
+
+	if (rc)
+		return rc;
+	/* A process may have inherited a channel. ctl_check_sandbox() also relies on this. */
+	return seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOTTY), SCMP_SYS(ioctl), 1,
+				SCMP_A1(SCMP_CMP_MASKED_EQ, 0xff00, PAXOS_CHANNEL_INFO & 0xff00));
+}
+
 /*
  * A process may lose its environment, or have an earlier library. Make the module look unloaded to
  * it, so that it touches none of the host's groups. Returns an exit code.
  */
 int enclose_bar_module(void)
 {
-	struct sock_filter filter[] = {
-		LOAD(arch), SKIP_UNLESS(confine_arch(), 12),
-		LOAD(nr), SKIP_UNLESS(SYS_socket, 5),
-		LOAD_ARG(0), SKIP_UNLESS(AF_NETLINK, 8),
-		LOAD_ARG(2), SKIP_UNLESS(NETLINK_GENERIC, 6),
-		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOENT),
-		/* It may have inherited a channel. ctl_check_sandbox() also relies on this. */
-		SKIP_UNLESS(SYS_ioctl, 4),
-		LOAD_ARG(1), BPF_STMT(BPF_ALU | BPF_AND | BPF_K, 0xff00),
-		SKIP_UNLESS(PAXOS_CHANNEL_INFO & 0xff00, 1),
-		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOTTY),
-		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-	};
-	const struct sock_fprog program = { ARRAY_SIZE(filter), filter };
+	const int rc = confine_filter(refuse_module, SCMP_ACT_ALLOW, SCMP_ACT_ALLOW);
 
-	if (!prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) &&
-	    !prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program))
+	if (!rc)
 		return EXIT_DONE;
-	/* EINVAL means that the kernel, or an emulator, has no filters. */
-	if (errno != EINVAL)
-		return fail("cannot filter system calls: %s", strerror(errno));
+	if (rc != -EINVAL)
+		return fail("cannot filter system calls: %s", strerror(-rc));
 	if (!access("/sys/module/paxos", F_OK))
 		fputs("paxosctl: warning: the kernel lacks seccomp, so a process without PAXOS_SANDBOX reaches the module\n",
 		      stderr);

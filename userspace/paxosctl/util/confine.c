@@ -4,16 +4,11 @@
  * and delete. A seccomp filter refuses the calls that change a file past Landlock. Neither needs a
  * privilege or a mount, so the sandbox is the same without systemd, and keeps no disk busy.
  */
-#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
-#include <link.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
 #include <linux/landlock.h>
-#include <linux/seccomp.h>
-#include <stddef.h>
+#include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -34,19 +29,10 @@
 #define FILES_WRITE	(FILES_READ | LANDLOCK_ACCESS_FS_WRITE_FILE | \
 			 LANDLOCK_ACCESS_FS_MAKE_REG | LANDLOCK_ACCESS_FS_REMOVE_FILE)
 
-#define LOW_HALF	(htobe32(1) == 1 ? 4 : 0)
-#define LOAD(field, at) \
-	BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field) + (at))
-#define JUMP(op, k, yes, no)	BPF_JUMP(BPF_JMP | (op) | BPF_K, k, yes, no)
-#define ALLOW		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
-#define REFUSE(error)	BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | (error))
-#define DENY(call)	JUMP(BPF_JEQ, SYS_##call, 0, 1), REFUSE(EACCES)
-#define DENY_IF(call, arg, mask, value) \
-	JUMP(BPF_JEQ, SYS_##call, 0, 5), LOAD(args[arg], LOW_HALF), \
-	BPF_STMT(BPF_ALU | BPF_AND | BPF_K, mask), JUMP(BPF_JEQ, value, 0, 1), REFUSE(EACCES), ALLOW
-
-/* The linker defines this. */
-extern const ElfW(Ehdr) __ehdr_start;
+/* From this call on, all architectures have the same calls with the same numbers. */
+#define FIRST_NEW_CALL	SYS_pidfd_send_signal
+#define OLD_CALLS	424
+#define REFUSE		SCMP_ACT_ERRNO(EACCES)
 
 static bool has_begun;
 static bool has_landlock;
@@ -75,50 +61,93 @@ static void warn_unconfined(const char *what)
 	fprintf(stderr, "paxosctl: warning: %s runs %s: %s\n", job, what, strerror(error));
 }
 
-/* Get the AUDIT_ARCH_* of this program. */
-uint32_t confine_arch(void)
+/**
+ * confine_filter - add a seccomp filter to this process and its children
+ * @add_rules: adds the rules, and returns 0 or a negative errno
+ * @otherwise: the action for a call that matches no rule
+ * @other_abi: the action for each call of another ABI, such as i386 or x32
+ *
+ * Return: 0 or a negative errno. -EINVAL means that the kernel, or an emulator, has no filters.
+ */
+int confine_filter(int (*add_rules)(scmp_filter_ctx filter), uint32_t otherwise, uint32_t other_abi)
 {
-	return __ehdr_start.e_machine | (LOW_HALF ? 0 : __AUDIT_ARCH_LE) |
-	       (sizeof(long) == 8 ? __AUDIT_ARCH_64BIT : 0);
+	scmp_filter_ctx filter = seccomp_init(otherwise);
+	int rc;
+
+	if (!filter)
+		return -ENOMEM;
+	rc = seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, other_abi) ? :
+	     seccomp_attr_set(filter, SCMP_FLTATR_API_SYSRAWRC, 1) ? : add_rules(filter);
+	/* A wrong rule must not pass for a kernel without filters. */
+	if (rc == -EINVAL)
+		rc = -EDOM;
+	if (!rc)
+		rc = seccomp_load(filter);
+	seccomp_release(filter);
+	return rc;
 }
 
+/* Newer calls, such as io_uring, change files in other ways. libc does without them. */
+static int allow_old_calls(scmp_filter_ctx filter)
+{
+	int call, rc = 0;
+
+	for (call = FIRST_NEW_CALL - OLD_CALLS; call < FIRST_NEW_CALL && !rc; call++)
+		rc = seccomp_rule_add(filter, SCMP_ACT_ALLOW, call, 0);
+	for (call = SYS_landlock_create_ruleset; call <= SYS_landlock_restrict_self && !rc; call++)
+		rc = seccomp_rule_add(filter, SCMP_ACT_ALLOW, call, 0);
+	return rc;
+}
+
+/* These pass the first version of Landlock. libseccomp skips those that this architecture lacks. */
+static int refuse_file_changes(scmp_filter_ctx filter)
+{
+	static const int calls[] = {
+		SCMP_SYS(truncate), SCMP_SYS(truncate64), SCMP_SYS(chmod), SCMP_SYS(fchmodat),
+		SCMP_SYS(chown), SCMP_SYS(chown32), SCMP_SYS(lchown), SCMP_SYS(lchown32),
+		SCMP_SYS(fchownat), SCMP_SYS(utime), SCMP_SYS(utimes), SCMP_SYS(futimesat),
+		SCMP_SYS(utimensat), SCMP_SYS(utimensat_time64), SCMP_SYS(setxattr),
+		SCMP_SYS(lsetxattr), SCMP_SYS(removexattr), SCMP_SYS(lremovexattr),
+	};
+	int rc;
+
+	/* This mode needs no right of Landlock, and would allow O_TRUNC. */
+	rc = seccomp_rule_add(filter, REFUSE, SCMP_SYS(open), 1,
+			      SCMP_A1(SCMP_CMP_MASKED_EQ, O_ACCMODE, O_ACCMODE)) ? :
+	     seccomp_rule_add(filter, REFUSE, SCMP_SYS(openat), 1,
+			      SCMP_A2(SCMP_CMP_MASKED_EQ, O_ACCMODE, O_ACCMODE));
+	for (size_t i = 0; i < ARRAY_SIZE(calls) && !rc; i++)
+		rc = seccomp_rule_add(filter, REFUSE, calls[i], 0);
+	return rc;
+}
+
+/* systemd would do anything for uid 0. */
+static int refuse_unix_sockets(scmp_filter_ctx filter)
+{
+	int rc = seccomp_rule_add(filter, REFUSE, SCMP_SYS(socketpair), 0);
+
+	/* On s390x, libc uses socketcall(), in which a filter cannot tell the families apart. */
+	if (!rc && seccomp_arch_native() != SCMP_ARCH_S390X)
+		rc = seccomp_rule_add(filter, REFUSE, SCMP_SYS(socket), 1,
+				      CONFINE_INT_IS(0, AF_UNIX));
+	return rc;
+}
+
+static int refuse_escapes(scmp_filter_ctx filter)
+{
+	return refuse_file_changes(filter) ? : refuse_unix_sockets(filter);
+}
+
+/* In a single filter, the rule that allows a call would replace those that refuse some uses. */
 static int filter_calls(void)
 {
-	const uint32_t arch = confine_arch();
-	struct sock_filter filter[] = {
-		LOAD(arch, 0), JUMP(BPF_JEQ, arch, 1, 0), REFUSE(ENOSYS),
-		LOAD(nr, 0),
-		JUMP(BPF_JGT, SYS_landlock_restrict_self, 2, 0),
-		JUMP(BPF_JGE, SYS_landlock_create_ruleset, 2, 0),
-		/* Later calls, such as io_uring, do the same in other ways. libc does without. */
-		JUMP(BPF_JGE, SYS_pidfd_send_signal, 0, 2), REFUSE(ENOSYS), ALLOW,
-		/* systemd would do anything for uid 0. */
-		DENY_IF(socket, 0, UINT32_MAX, AF_UNIX), DENY(socketpair),
-		/* These pass the first version of Landlock; the mode would allow O_TRUNC. */
-		DENY_IF(openat, 2, O_ACCMODE, O_ACCMODE), DENY(truncate),
-		DENY(fchmodat), DENY(fchownat), DENY(utimensat),
-		DENY(setxattr), DENY(lsetxattr), DENY(removexattr), DENY(lremovexattr),
-#ifdef SYS_open
-		DENY_IF(open, 1, O_ACCMODE, O_ACCMODE),
-		DENY(chmod), DENY(chown), DENY(lchown), DENY(utimes),
-#endif
-#ifdef SYS_futimesat
-		DENY(futimesat),
-#endif
-#ifdef SYS_utime
-		DENY(utime),
-#endif
-#ifdef SYS_chown32
-		DENY(chown32), DENY(lchown32),
-#endif
-#ifdef SYS_truncate64
-		DENY(truncate64), DENY(utimensat_time64),
-#endif
-		ALLOW,
-	};
-	const struct sock_fprog program = { ARRAY_SIZE(filter), filter };
+	const uint32_t unknown = SCMP_ACT_ERRNO(ENOSYS);
+	const int rc = confine_filter(allow_old_calls, unknown, unknown) ? :
+		       confine_filter(refuse_escapes, SCMP_ACT_ALLOW, unknown);
 
-	return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program);
+	/* The job runs for long, and does not need the memory of the rules again. */
+	malloc_trim(0);
+	return rc;
 }
 
 /* Call confine_capabilities() first. A kernel without a sandbox must not stop the group's trims. */
@@ -132,7 +161,8 @@ int confine_begin(void)
 			       LANDLOCK_CREATE_RULESET_VERSION) > 0;
 	if (!has_landlock)
 		warn_unconfined("with access to all files, because the kernel lacks Landlock");
-	if (!filter_calls())
+	errno = -filter_calls();
+	if (!errno)
 		return EXIT_DONE;
 	if (errno != EINVAL)
 		return fail("cannot filter system calls: %s", strerror(errno));
