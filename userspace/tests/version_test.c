@@ -8,7 +8,17 @@
 #include "util/paxosctl.h"
 #include "tap.h"
 
-#define MODULES	"lib/modules/$(uname -r)"
+#define RUNNING	"$(uname -r)"
+#define MODULES	"lib/modules/" RUNNING
+
+/* Make the file @name in the modules of @kernel. Its only content is a version. */
+#define MAKE(kernel, name) \
+	"echo 'char v[] __attribute__((section(\".modinfo\"))) = \"version=1.7\";' | " \
+	"gcc -c -x c -o module - && install -D module lib/modules/" kernel "/" name " && rm module"
+#define DEPMOD(kernel) \
+	"mkdir -p lib/modules/" kernel " && PATH=$PATH:/sbin depmod -b . " kernel " 2>/dev/null"
+#define INSTALL(kernel)	MAKE(kernel, "paxos.ko") " && " DEPMOD(kernel)
+#define REMOVE(kernel)	"rm -rf lib/modules/" kernel " && " DEPMOD(kernel)
 
 static bool outdated(const char *loaded, const char *installed)
 {
@@ -31,7 +41,7 @@ static void missing_module_is_not_outdated(void)
 	check(!outdated("", "0.2") && !outdated("0.1", "") && !outdated("", ""));
 }
 
-static void loaded_module_without_version_is_0_1(void)
+static void loaded_version_comes_from_sysfs(void)
 {
 	struct versions v;
 
@@ -39,7 +49,7 @@ static void loaded_module_without_version_is_0_1(void)
 	check(!*v.loaded && !*v.installed && !*v.file);
 	check(!system("mkdir -p sys/module/paxos"));
 	versions_read(&v, ".");
-	check(!strcmp(v.loaded, "0.1"));
+	check(!strcmp(v.loaded, "unknown"));
 	check(!system("echo 1.12 >sys/module/paxos/version"));
 	versions_read(&v, ".");
 	check(!strcmp(v.loaded, "1.12"));
@@ -49,16 +59,28 @@ static void only_the_module_paxos_is_found(void)
 {
 	struct versions v;
 
-	check(!system("mkdir -p " MODULES));
-	check(!system("printf '%s\\n' a/xpaxos.ko: 'a/b.ko: a/paxos.ko' >" MODULES "/modules.dep"));
+	check(!system(MAKE(RUNNING, "a/xpaxos.ko") " && " DEPMOD(RUNNING)));
 	versions_read(&v, ".");
-	check(!*v.file);
-	check(!system("seq -f 'a/%g.ko:' 9000 >" MODULES "/modules.dep"));
-	check(!system("echo updates/dkms/paxos.ko.xz: a/udp.ko >>" MODULES "/modules.dep"));
+	check(!*v.file && !*v.installed);
+	check(!system(MAKE(RUNNING, "a/paxos.ko") " && " DEPMOD(RUNNING)));
 	versions_read(&v, ".");
-	check(!strcmp(strstr(v.file, "/updates") ? : "", "/updates/dkms/paxos.ko.xz"));
-	/* The file does not exist, and must not pass for a module without a version. */
-	check(!*v.installed);
+	check(!strcmp(strstr(v.file, "/a/paxos") ? : "", "/a/paxos.ko"));
+	check(!strcmp(v.installed, "1.7"));
+}
+
+static void compressed_module_has_a_version_unless_damaged(void)
+{
+	struct versions v;
+
+	check(!system("xz " MODULES "/a/paxos.ko && " DEPMOD(RUNNING)));
+	versions_read(&v, ".");
+	check(strstr(v.file, "/a/paxos.ko.xz") && !strcmp(v.installed, "1.7"));
+	check(!truncate(v.file, 100));
+	versions_read(&v, ".");
+	check(*v.file && !*v.installed);
+	check(!unlink(v.file));
+	versions_read(&v, ".");
+	check(*v.file && !*v.installed);
 }
 
 static bool next_boot_lacks(const char *kernel)
@@ -74,15 +96,14 @@ static void newest_kernel_needs_the_module(void)
 	struct utsname running;
 
 	uname(&running);
-	check(!system("mkdir -p boot lib/modules/1.0 lib/modules/99.9 lib/modules/99.10"));
-	check(!system("for d in lib/modules/*; do : >$d/modules.dep; done"));
+	check(!system("mkdir boot && for k in 1.0 99.9 99.10; do " DEPMOD("$k") " || exit; done"));
+	check(!system(REMOVE(RUNNING)));
 	check(next_boot_lacks(running.release));
-	check(!system("echo paxos.ko: >" MODULES "/modules.dep && touch boot/vmlinuz-1.0"));
+	check(!system(INSTALL(RUNNING) " && touch boot/vmlinuz-1.0"));
 	check(next_boot_lacks(""));
 	check(!system("touch boot/vmlinuz-99.9 boot/vmlinuz-99.10"));
 	check(next_boot_lacks("99.10"));
-	check(!system("mv " MODULES "/modules.dep lib/modules/99.10"));
-	check(!system(": >" MODULES "/modules.dep"));
+	check(!system(INSTALL("99.10") " && " REMOVE(RUNNING)));
 	check(next_boot_lacks(""));
 }
 
@@ -104,15 +125,15 @@ static void lists_are_read_again_only_after_a_change(void)
 {
 	struct versions v = { 0 };
 
-	check(!system("rm -f boot/* && : >" MODULES "/modules.dep"));
+	check(!system("rm -f boot/* && " REMOVE(RUNNING)));
 	check(versions_update_files(&v, ".") && *v.lacks);
 	check(!versions_update_files(&v, ".") && *v.lacks);
-	check(!system("echo paxos.ko: >" MODULES "/modules.dep"));
+	check(!system(INSTALL(RUNNING)));
 	check(versions_update_files(&v, ".") && *v.file && !*v.lacks);
 	check(!system("touch boot/vmlinuz-99.9"));
 	check(versions_update_files(&v, ".") && !strcmp(v.lacks, "99.9"));
 	check(!versions_update_files(&v, ".") && *v.file);
-	check(!system("echo paxos.ko: >lib/modules/99.9/modules.dep"));
+	check(!system(INSTALL("99.9")));
 	check(versions_update_files(&v, ".") && !*v.lacks);
 }
 
@@ -120,7 +141,7 @@ static void unreadable_list_proves_nothing_and_is_tried_again(void)
 {
 	struct versions v = { 0 };
 
-	check(!system("rm -f boot/* " MODULES "/modules.dep && mkdir " MODULES "/modules.dep"));
+	check(!system("rm -f boot/* && : >" MODULES "/modules.dep.bin"));
 	check(versions_update_files(&v, ".") && !*v.lacks);
 	check(versions_update_files(&v, "."));
 }
@@ -133,8 +154,9 @@ int main(void)
 		return 2;
 	run(versions_compare_as_numbers);
 	run(missing_module_is_not_outdated);
-	run(loaded_module_without_version_is_0_1);
+	run(loaded_version_comes_from_sysfs);
 	run(only_the_module_paxos_is_found);
+	run(compressed_module_has_a_version_unless_damaged);
 	run(newest_kernel_needs_the_module);
 	run(lists_are_read_again_only_after_a_change);
 	run(unreadable_list_proves_nothing_and_is_tried_again);

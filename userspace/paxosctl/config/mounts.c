@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <libgen.h>
+#include <libmount/libmount.h>
 #include <mntent.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,8 +17,10 @@
 
 #include "host.h"
 #include "mounts.h"
+#include "util/library.h"
 
 #define RESOLVE_STEPS	64
+#define MNT(name)	LIBRARY_FUNCTION(libmount, mnt_##name)
 
 /* Like realpath(), but the end of the path, or of a link in it, may be missing. */
 static void resolve(const char *path, char real[PATH_MAX], int steps)
@@ -51,7 +54,10 @@ static bool is_below(const char *path, const char *top)
 	return *top == '/' && !strncmp(path, top, length) && (!path[length] || path[length] == '/');
 }
 
-/* Get the next entry that needs no operator. Its mount point has no slash at the end. */
+/*
+ * Get the next entry that needs no operator. Its mount point has no slash at the end. Each check
+ * of the health gets here in a new process, which is too often to load libmount.
+ */
 static struct mntent *table_next(FILE *file)
 {
 	struct mntent *entry;
@@ -285,40 +291,36 @@ int mount_check_lasting(struct ctl *ctl, const char *path)
 	return EXIT_DONE;
 }
 
-/* @options are separated by commas, and end with a newline. */
-static bool options_include(char *options, const char *wanted)
+/* Is the file system of the mount @id known to have @option? */
+static bool mount_id_has_option(uint64_t id, const char *option)
 {
-	const char *option;
+	void *libmount = library_load("libmount.so.1");
+	struct libmnt_table *table;
+	struct libmnt_iter *iter;
+	struct libmnt_fs *fs;
+	const char *options;
+	bool found = false;
 
-	while ((option = strsep(&options, ",\n")))
-		if (!strcmp(option, wanted))
-			return true;
-	return false;
+	if (!libmount)
+		return false;
+	table = MNT(new_table_from_file)("/proc/self/mountinfo");
+	iter = MNT(new_iter)(MNT_ITER_FORWARD);
+	while (table && iter && !MNT(table_next_fs)(table, iter, &fs)) {
+		options = MNT(fs_get_fs_options)(fs);
+		if (options && (uint64_t)MNT(fs_get_id)(fs) == id)
+			found = !MNT(optstr_get_option)(options, option, NULL, NULL);
+	}
+	MNT(free_iter)(iter);
+	MNT(unref_table)(table);
+	return found;
 }
 
-/* Is the file system of @fd known to have @option? Its options end its line of mountinfo. */
 static bool mount_has_option(int fd, const char *option)
 {
 	struct statx file;
-	bool found = false;
-	char *line = NULL;
-	size_t size = 0;
-	FILE *table;
 
-	if (statx(fd, "", AT_EMPTY_PATH, STATX_MNT_ID, &file) || !(file.stx_mask & STATX_MNT_ID))
-		return false;
-	table = fopen("/proc/self/mountinfo", "re");
-	if (!table)
-		return false;
-	while (getline(&line, &size, table) > 0) {
-		char *last = strrchr(line, ' ');
-
-		if (last && strtoull(line, NULL, 10) == file.stx_mnt_id)
-			found = options_include(last + 1, option);
-	}
-	free(line);
-	fclose(table);
-	return found;
+	return !statx(fd, "", AT_EMPTY_PATH, STATX_MNT_ID, &file) &&
+	       file.stx_mask & STATX_MNT_ID && mount_id_has_option(file.stx_mnt_id, option);
 }
 
 /*

@@ -45,7 +45,7 @@ static void check_module(struct reload *r)
 		obstacle(r, "no module is installed for Linux %s: install it, or run \"depmod\"",
 			 kernel.release);
 	else if (!*v->installed)
-		obstacle(r, "modinfo cannot read \"%s\": install the module again", v->file);
+		obstacle(r, "cannot read the module \"%s\": install it again", v->file);
 	else if (*v->loaded && !program_run(insmod, STDERR_FILENO, said) &&
 		 !strstr(said, "File exists"))
 		obstacle(r, "the kernel refuses the installed module, see \"dmesg\": %s", said);

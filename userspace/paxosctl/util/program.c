@@ -14,7 +14,7 @@
 
 #include "paxosctl.h"
 
-/* The PATH of an ordinary user lacks modinfo. */
+/* The PATH of an ordinary user lacks modprobe. */
 #define SYSTEM_PATH	"/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 static void __attribute__((noreturn)) program_exec(const char * const *argv, int stream, int out)

@@ -4,6 +4,7 @@
  * because that would make the kernel load the module.
  */
 #include <dirent.h>
+#include <libkmod.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -11,21 +12,17 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "library.h"
 #include "paxosctl.h"
 
-#define UNNUMBERED	"0.1"	/* the release whose module has no version */
 #define IMAGE		"vmlinuz-"
+#define KMOD(name)	LIBRARY_FUNCTION(libkmod, kmod_##name)
 
-static void version_set(char version[VERSION_MAX], const char *text)
-{
-	const int length = (int)strcspn(text, "\n");
-
-	snprintf(version, VERSION_MAX, "%.*s", length ? : VERSION_MAX, length ? text : UNNUMBERED);
-}
+static void *libkmod;
 
 void versions_read_loaded(struct versions *v, const char *root)
 {
-	char path[PATH_MAX], text[VERSION_MAX] = "";
+	char path[PATH_MAX];
 	FILE *file;
 
 	snprintf(path, sizeof(path), "%s/sys/module/paxos", root);
@@ -33,14 +30,16 @@ void versions_read_loaded(struct versions *v, const char *root)
 		return;
 	snprintf(path, sizeof(path), "%s/sys/module/paxos/version", root);
 	file = fopen(path, "re");
-	version_set(v->loaded, file && fgets(text, sizeof(text), file) ? text : "");
+	if (!file || !fgets(v->loaded, sizeof(v->loaded), file))
+		snprintf(v->loaded, sizeof(v->loaded), "unknown");
+	*strchrnul(v->loaded, '\n') = '\0';
 	if (file)
 		fclose(file);
 }
 
 static const char *list_path(const char *root, const char *kernel, char path[PATH_MAX])
 {
-	snprintf(path, PATH_MAX, "%s/lib/modules/%s/modules.dep", root, kernel);
+	snprintf(path, PATH_MAX, "%s/lib/modules/%s/modules.dep.bin", root, kernel);
 	return path;
 }
 
@@ -56,56 +55,54 @@ static struct list_stamp stamp_list(const char *root, const char *kernel)
 	};
 }
 
-/* The list has thousands of lines. */
-static void skip_other_modules(FILE *file)
+/* @dir has the modules of a kernel, NULL = of the running one. Returns NULL after an error. */
+static struct kmod_ctx *modules_open(const char *dir)
 {
-	char block[16384];
-	const char *end;
-	off_t at = 0;
-	ssize_t n;
+	static const char * const no_configuration[] = { NULL };
+	struct kmod_ctx *modules;
 
-	while ((n = pread(fileno(file), block, sizeof(block) - 1, at)) > 0) {
-		block[n] = '\0';
-		end = memrchr(block, '\n', (size_t)n);
-		if (!end || strstr(block, "paxos.ko"))
-			break;
-		at += end + 1 - block;
-	}
-	fseeko(file, at, SEEK_SET);
+	if (!libkmod)
+		libkmod = library_load("libkmod.so.2");
+	modules = libkmod ? KMOD(new)(dir, no_configuration) : NULL;
+	if (modules)
+		KMOD(set_log_priority)(modules, 0);
+	return modules;
 }
 
-/*
- * A line of modules.dep is "FILE: DEPENDENCY...". modinfo could find the file too, but this way
- * "group health" starts no program on a host where the module is not installed. Returns false if
- * @kernel has no such list, or it cannot be read.
- */
+static void modules_close(struct kmod_ctx **modules)
+{
+	if (*modules)
+		KMOD(unref)(*modules);
+}
+
+/* libkmod gives the same answer for a list that it cannot read as for one without the module. */
+static bool list_is_readable(const char *root, const char *kernel)
+{
+	char path[PATH_MAX];
+	FILE *list = fopen(list_path(root, kernel, path), "re");
+	const bool is_readable = list && getc(list) != EOF;
+
+	if (list)
+		fclose(list);
+	return is_readable;
+}
+
+/* Returns false if @kernel has no list of modules, or it cannot be read. */
 static bool find_module(const char *root, const char *kernel, char found[PATH_MAX])
 {
-	char path[PATH_MAX], *line = NULL;
-	const char *name;
-	size_t size = 0;
-	bool is_read;
-	FILE *file;
+	struct kmod_ctx *modules __attribute__((cleanup(modules_close))) = NULL;
+	struct kmod_module *module;
+	char dir[PATH_MAX];
 
-	*found = '\0';
-	file = fopen(list_path(root, kernel, path), "re");
-	if (!file)
+	if (!list_is_readable(root, kernel))
 		return false;
-	skip_other_modules(file);
-	while (!*found && getline(&line, &size, file) > 0) {
-		*strchrnul(line, ':') = '\0';
-		name = basename(line);
-		if (strcmp(name, "paxos.ko") && strncmp(name, "paxos.ko.", strlen("paxos.ko.")))
-			continue;
-		if (*line == '/')
-			snprintf(found, PATH_MAX, "%s%s", root, line);
-		else
-			snprintf(found, PATH_MAX, "%s/lib/modules/%s/%s", root, kernel, line);
-	}
-	is_read = *found || feof(file);
-	free(line);
-	fclose(file);
-	return is_read;
+	snprintf(dir, sizeof(dir), "%s/lib/modules/%s", root, kernel);
+	modules = modules_open(dir);
+	if (!modules || KMOD(module_new_from_name)(modules, "paxos", &module))
+		return false;
+	snprintf(found, PATH_MAX, "%s", KMOD(module_get_path)(module) ? : "");
+	KMOD(module_unref)(module);
+	return true;
 }
 
 /*
@@ -179,17 +176,31 @@ void versions_find_files(struct versions *v, const char *root)
 	versions_update_files(v, root);
 }
 
+static void read_installed(struct versions *v)
+{
+	struct kmod_ctx *modules __attribute__((cleanup(modules_close))) = modules_open(NULL);
+	struct kmod_list *fields = NULL, *field;
+	struct kmod_module *module;
+
+	if (!modules || KMOD(module_new_from_path)(modules, v->file, &module))
+		return;
+	KMOD(module_get_info)(module, &fields);
+	for (field = fields; field; field = KMOD(list_next)(fields, field))
+		if (!strcmp(KMOD(module_info_get_key)(field), "version"))
+			snprintf(v->installed, sizeof(v->installed), "%s",
+				 KMOD(module_info_get_value)(field));
+	KMOD(module_info_free_list)(fields);
+	KMOD(module_unref)(module);
+}
+
 /* @root is "" except in tests. */
 void versions_read(struct versions *v, const char *root)
 {
-	const char * const modinfo[] = { "modinfo", "-F", "version", v->file, NULL };
-	char said[SAID_MAX];
-
 	versions_find_files(v, root);
 	if (!sandbox_root())
 		versions_read_loaded(v, root);
-	if (*v->file && program_run(modinfo, STDOUT_FILENO, said))
-		version_set(v->installed, said);
+	if (*v->file)
+		read_installed(v);
 }
 
 bool versions_outdated(const struct versions *v)
