@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "netlink/nl.h"
 #include "observe.h"
 
 /* Microseconds between two looks. A look delays the requests in flight, so prefer a pause. */
@@ -152,7 +153,7 @@ static void look(struct observer *o)
 	paxosnl_member_dump(o->nl, o->group, sample_trip_cb, o);
 	if (o->events && paxosnl_event_read(o->events, 0, count_election_cb, o))
 		observer_close(o);
-	o->looked_at = now_us();
+	o->looked_at = nl_now();
 }
 
 /* @o must be all zeros. */
@@ -175,7 +176,7 @@ void observer_begin(struct observer *o, struct paxosnl *nl, const char *group)
 /* Call this as often as you like. @idle: no request is in flight, or due soon. */
 void observer_look(struct observer *o, bool idle)
 {
-	if (now_us() - o->looked_at >= (idle ? SAMPLE_IDLE : SAMPLE_BUSY))
+	if (nl_now() - o->looked_at >= (idle ? SAMPLE_IDLE : SAMPLE_BUSY))
 		look(o);
 }
 

@@ -35,7 +35,7 @@ struct observer {
 	uint32_t leader;	/* 0 = none */
 	uint64_t ballot;	/* of the last leader */
 	uint64_t elections;
-	uint64_t looked_at;	/* see now_us() */
+	uint64_t looked_at;	/* see nl_now() */
 	struct totals before;
 	bool has_traffic;	/* the module has told @traffic */
 	struct traffic traffic;	/* before the run */

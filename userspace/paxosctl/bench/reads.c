@@ -6,6 +6,7 @@
 
 #include "bench.h"
 #include "log/log.h"
+#include "netlink/nl.h"
 
 #define BARRIER_PAUSE	1000	/* until the next attempt if too many barriers wait */
 
@@ -27,7 +28,7 @@ static uint64_t reads_room(struct bench *b)
 
 static void reads_add(struct bench *b)
 {
-	b->reads.read[b->added % PAXOSNL_IN_FLIGHT].deadline = now_us() + 1000ULL * b->timeout;
+	b->reads.read[b->added % PAXOSNL_IN_FLIGHT].deadline = nl_now() + 1000ULL * b->timeout;
 }
 
 static int begin_barrier(struct bench *b, uint64_t *number)
@@ -103,7 +104,7 @@ static void reads_step(struct bench *b)
 	}
 	if (rc && rc != -EINTR) {
 		bench_fail(b, EXIT_REFUSED, paxosnl_error(b->ctl->nl));
-	} else if (now_us() >= oldest_deadline(b)) {
+	} else if (nl_now() >= oldest_deadline(b)) {
 		snprintf(why, sizeof(why), "no answer within %u ms: " NO_LEADER, b->timeout,
 			 b->group);
 		bench_fail(b, EXIT_REFUSED, why);
@@ -113,7 +114,7 @@ static void reads_step(struct bench *b)
 static uint64_t reads_wake(const struct bench *b, int *fd)
 {
 	*fd = has_channel(b) ? watch_fd(b->ctl->nl) : paxosnl_fd(b->ctl->nl);
-	return b->reads.covered < b->added ? now_us() + BARRIER_PAUSE : oldest_deadline(b);
+	return b->reads.covered < b->added ? nl_now() + BARRIER_PAUSE : oldest_deadline(b);
 }
 
 const struct workload workload_reads = {

@@ -8,6 +8,7 @@
 #include <sys/timerfd.h>
 
 #include "bench.h"
+#include "netlink/nl.h"
 #include "util/progress.h"
 
 #define IDLE_LEAST	300	/* a pause in which a look at the group delays no request */
@@ -22,7 +23,7 @@ void bench_succeed(struct bench *b)
 {
 	if (b->status)
 		return;
-	b->ended = now_us();
+	b->ended = nl_now();
 	latencies_add(&b->latencies, b->ended - b->due_at[b->latencies.count % PAXOSNL_IN_FLIGHT]);
 }
 
@@ -68,7 +69,7 @@ static void add_requests(struct bench *b)
 {
 	const uint64_t places = MIN(b->in_flight - pending(b), b->count - b->added);
 	const uint64_t room = places ? b->load->room(b) : 0;
-	const uint64_t now = now_us();
+	const uint64_t now = nl_now();
 	uint64_t n;
 
 	if (b->blocked)
@@ -100,7 +101,7 @@ static int set_timer(const struct bench *b, uint64_t at)
 static void await_work(struct bench *b)
 {
 	struct pollfd fds[] = { { -1, POLLIN }, { -1, POLLIN } };
-	const uint64_t now = now_us(), wake = b->load->wake(b, &fds[0].fd);
+	const uint64_t now = nl_now(), wake = b->load->wake(b, &fds[0].fd);
 	const uint64_t due = MIN(b->schedule.due, b->deadline);
 	const bool adds = !b->stopped && !b->blocked;
 
@@ -116,7 +117,7 @@ static void await_work(struct bench *b)
 
 static bool is_idle(const struct bench *b)
 {
-	return !pending(b) && (!b->schedule.rate || b->schedule.due > now_us() + IDLE_LEAST);
+	return !pending(b) && (!b->schedule.rate || b->schedule.due > nl_now() + IDLE_LEAST);
 }
 
 /* @time: length of the run in ms, 0 = no limit. */
@@ -124,7 +125,7 @@ void bench_run(struct bench *b, uint32_t time)
 {
 	uint64_t results;
 
-	b->began = now_us();
+	b->began = nl_now();
 	b->ended = b->began;
 	b->schedule.due = b->began;
 	b->deadline = time ? b->began + 1000ULL * time : UINT64_MAX;

@@ -7,6 +7,7 @@
 #include "bench.h"
 #include "driver/reader.h"
 #include "helper/run.h"
+#include "netlink/nl.h"
 
 #define TRIM_LOOK	2	/* ms between two looks at a log that is about to be trimmed */
 #define OVERHEAD	8192	/* most that the log needs beside the bytes of a value */
@@ -61,7 +62,7 @@ static uint64_t bench_room(struct bench *b, const struct paxosnl_group *g)
 	const uint64_t limit = g->log_size / 8 * (!v->trims ? 4 : g->trim == v->trim ? 6 : 7);
 	const uint64_t room = (limit - MIN(limit, g->log_used)) / (b->size + OVERHEAD);
 
-	v->full_since = room ? 0 : v->full_since ? : now_us();
+	v->full_since = room ? 0 : v->full_since ? : nl_now();
 	return room;
 }
 
@@ -69,7 +70,7 @@ static bool bench_awaits_trim(const struct bench *b)
 {
 	const struct bench_values *v = &b->values;
 
-	return v->trims && v->full_since && now_us() - v->full_since < 1000ULL * b->timeout;
+	return v->trims && v->full_since && nl_now() - v->full_since < 1000ULL * b->timeout;
 }
 
 /* Returns 0 if the log has room or will not get any, or a negative errno. */
@@ -164,7 +165,7 @@ static void values_step(struct bench *b)
 {
 	struct bench_values *v = &b->values;
 	struct writer *w = &v->writer;
-	const uint64_t now = now_us();
+	const uint64_t now = nl_now();
 
 	b->held += v->refused * (now - v->refused_at);
 	writer_step(w);
@@ -180,7 +181,7 @@ static uint64_t values_wake(const struct bench *b, int *fd)
 	*fd = writer_fd(&v->writer);
 	if (!b->stopped && v->was_paused && !v->writer.paused)
 		return 0;
-	return v->full_since ? MIN(wake, now_us() + 1000 * TRIM_LOOK) : wake;
+	return v->full_since ? MIN(wake, nl_now() + 1000 * TRIM_LOOK) : wake;
 }
 
 const struct workload workload_values = {

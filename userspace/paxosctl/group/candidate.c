@@ -15,6 +15,7 @@
 #include "driver/expirer.h"
 #include "group.h"
 #include "lock/lock.h"
+#include "netlink/nl.h"
 #include "netlink/sandbox.h"
 #include "netlink/watch.h"
 #include "util/report.h"
@@ -241,7 +242,7 @@ int candidate_elect(struct ctl *ctl, const char *group, uint32_t priority, bool 
 /* Get the ms until the expirer's next timer, but at least @pause. */
 static int expirer_rest(const struct expirer *e, int pause)
 {
-	const uint64_t now = now_us();
+	const uint64_t now = nl_now();
 
 	return MAX(pause, (int)MIN((e->due - MIN(e->due, now)) / 1000 + 1, REST_MS));
 }

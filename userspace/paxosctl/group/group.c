@@ -226,6 +226,17 @@ static int group_remove_spare(struct ctl *ctl, const char *name, const struct pa
 	return rc ? : group_remove(ctl, name, journal);
 }
 
+/* Begin a command with the arguments "NAME [ force ]". */
+static int group_begin_forcible(struct ctl *ctl, int argc, char **argv, const char **name,
+				bool *force)
+{
+	struct arg args[] = {
+		{ "force", ARG_FLAG, force },
+	};
+
+	return ctl_begin(ctl, argc, argv, name, args, ARRAY_SIZE(args));
+}
+
 /*
  * Delete a group only if it has a journal, because a volatile group would lose its state. systemd
  * runs this command when it stops the unit.
@@ -235,12 +246,9 @@ static int group_stop(struct ctl *ctl, int argc, char **argv)
 	struct paxosnl_group group;
 	bool force = false;
 	const char *name;
-	struct arg args[] = {
-		{ "force", ARG_FLAG, &force },
-	};
 	int rc;
 
-	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args));
+	rc = group_begin_forcible(ctl, argc, argv, &name, &force);
 	if (rc)
 		return rc;
 	rc = paxosnl_group_get(ctl->nl, name, &group);
@@ -263,12 +271,9 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 	struct paxosnl_group group;
 	bool force = false;
 	const char *name;
-	struct arg args[] = {
-		{ "force", ARG_FLAG, &force },
-	};
 	int rc;
 
-	rc = ctl_begin(ctl, argc, argv, &name, args, ARRAY_SIZE(args));
+	rc = group_begin_forcible(ctl, argc, argv, &name, &force);
 	if (rc)
 		return rc;
 	if (paxosnl_group_get(ctl->nl, name, &group))

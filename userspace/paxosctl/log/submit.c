@@ -14,7 +14,7 @@
 
 #include "driver/writer.h"
 #include "log.h"
-#include "util/text.h"
+#include "netlink/nl.h"
 
 /**
  * struct submit - state of submit_values()
@@ -27,7 +27,6 @@
  * @line: number of lines that were read
  * @told: number of the last line that has a result
  * @ended: there is no more input
- * @checked: see text_warn_utf16()
  * @unwritten: first result that is printed but not flushed yet; its client is 0 if there is none
  * @printed: sequence of the last result that was printed
  * @failure: result of the first value that is not applied
@@ -46,7 +45,6 @@ struct submit {
 	uint64_t line;
 	uint64_t told;
 	bool ended;
-	bool checked;
 	struct paxosnl_receipt unwritten;
 	uint64_t printed;
 	struct paxosnl_receipt failure;
@@ -82,7 +80,7 @@ static void submit_done_cb(const struct paxosnl_receipt *receipt, void *data)
 	s->told++;
 	/* On a slow link a line waits long for earlier lines. That is no reason to give it up. */
 	if (!receipt->status && s->writer.count)
-		s->writer.values[s->writer.first].deadline = now_us() + 1000ULL * s->order->timeout;
+		s->writer.values[s->writer.first].deadline = nl_now() + 1000ULL * s->order->timeout;
 	if (receipt->status && !s->failure.status) {
 		s->failure = *receipt;
 		snprintf(s->why, sizeof(s->why), "%s", receipt->why);
@@ -126,7 +124,6 @@ static int submit_line(struct submit *s, const char *bytes, size_t length, bool 
 		return EXIT_DONE;
 	}
 	s->line++;
-	text_warn_utf16(bytes, length, &s->checked);
 	rc = submit_add(s, bytes, length);
 	if (!rc && s->order->bulk)
 		bulk_line(s->order->bulk, bytes, length, open);
@@ -172,7 +169,7 @@ static void submit_wait(struct submit *s)
 		{ .fd = writer_fd(&s->writer), .events = POLLIN },
 		{ .fd = wants ? STDIN_FILENO : -1, .events = POLLIN },
 	};
-	const uint64_t now = now_us(), wake = writer_wake(&s->writer);
+	const uint64_t now = nl_now(), wake = writer_wake(&s->writer);
 	const size_t left = MIN(s->order->input_length - s->taken, sizeof(s->input) - s->used);
 	ssize_t length;
 
@@ -305,7 +302,6 @@ int submit_values(struct ctl *ctl, const struct submit_order *order)
 	s->line = order->line;
 	s->told = order->line;
 	s->ended = !order->lines;
-	s->checked = order->line;
 	writer_init(&s->writer, ctl->nl, order->group, order->timeout);
 	s->writer.session = order->session;
 	s->writer.before = order->bulk ? submit_before_cb : NULL;

@@ -518,11 +518,11 @@ static int transfer_fill(struct transfer *t, struct store *st, struct snapshot *
 		t->steps++;
 		if (rc || !count)
 			continue;
-		begun = now_us() + trip;
+		begun = nl_now() + trip;
 		rc = transfer_check_form(t, st) ? : transfer_fetch(t, s, i, count, bytes);
 		if (!rc && t->gentle)
 			rc = transfer_flush(s);
-		took = MAX(now_us(), begun) - begun;
+		took = MAX(nl_now(), begun) - begun;
 		if (t->received >= BURST_BYTES && !t->gentle)
 			more = took < REQUEST_US ? MIN(more + 1, REQUEST_MAX) : more / 2;
 		if (!rc && t->pause && t->pause(took, t->data)) {

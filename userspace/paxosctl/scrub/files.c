@@ -131,11 +131,11 @@ static int verify_blocks(const struct snapshot *s, struct scrub_job *job, uint64
 	for (block = *next; !rc && block < blocks; block++) {
 		*next = block;
 		usleep((useconds_t)pause);
-		began = now_us();
+		began = nl_now();
 		rc = verify_block(s, block, bytes);
 		if (is_damage(rc) && !usleep(REREAD_PAUSE))
 			rc = verify_block(s, block, bytes);
-		pause = scrub_pause(now_us() - began, job->requested);
+		pause = scrub_pause(nl_now() - began, job->requested);
 		job->pass.done = before + MIN((block + 1) * SNAPSHOT_BLOCK, size_of(s));
 		if (!rc && __atomic_load_n(&job->abort, __ATOMIC_RELAXED))
 			rc = -ECANCELED;

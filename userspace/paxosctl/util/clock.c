@@ -4,21 +4,13 @@
  */
 #include <time.h>
 
+#include "netlink/nl.h"
 #include "paxosctl.h"
 
 /* Returns the time in milliseconds. This clock never jumps, because no program can set it. */
 uint64_t now_ms(void)
 {
-	return now_us() / 1000;
-}
-
-/* The same clock in microseconds. */
-uint64_t now_us(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+	return nl_now() / 1000;
 }
 
 /* Returns the ms since 1970, for times that outlast a boot. This clock may jump. */
