@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The notes of a state file. A program without notes reads the file as release 0.2 does. */
+/* Tests of state files, in each form that a release has written. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -66,19 +66,25 @@ static void empty_file_causes_a_warning(void)
 {
 	save("");
 	check(!use(notes, 0) && strstr(said, "is empty"));
-	save("\r\n");
+	save("\n");
 	check(!use(notes, 0) && strstr(said, "is empty"));
 }
 
-static void old_file_gets_notes_and_keeps_its_comment(void)
+static void file_without_notes_gets_them(void)
 {
 	save(LINE(3));
 	check(!use(notes, 0) && instance == 3 && !topic && file_is(LINE(3)));
 	check(!use(notes, 4) && file_is(LINE(4) NOTES(4)));
-	save(LINE(3) "# mine\n");
-	check(!use(notes, 4) && file_is(LINE(4) NOTES(4) "# mine\n"));
-	save(LINE(3) "# mine\r\n" NOTES(2));
-	check(!use(notes, 0) && topic == 2 && file_is(LINE(3) NOTES(2) "# mine\n"));
+	save(LINE(3) "# a comment that is longer than the line with the notes\n");
+	check(!use(notes, 0) && instance == 3);
+	check(!use(notes, 4) && file_is(LINE(4) NOTES(4)));
+}
+
+static void comments_after_the_notes_are_kept(void)
+{
+	save(LINE(3) NOTES(2) "# mine\n# caf\xe9\n\n");
+	check(!use(notes, 0) && instance == 3 && topic == 2);
+	check(!use(notes, 4) && file_is(LINE(4) NOTES(4) "# mine\n# caf\xe9\n\n"));
 }
 
 static void program_without_notes_keeps_them(void)
@@ -88,11 +94,18 @@ static void program_without_notes_keeps_them(void)
 	check(!use(notes, 0) && instance == 4 && topic == 2);
 }
 
-static void damaged_notes_are_refused_and_not_changed(void)
+static void other_file_is_refused_and_not_changed(void)
 {
 	static const char * const files[] = {
 		LINE(3) "#: paxosctl topic 000", LINE(3) "#: paxosctl", LINE(3) NOTES(1) NOTES(2),
-		NOTES(1),
+		NOTES(1), LINE(3) "# mine\n" NOTES(2), "# only a comment\n", "hello\n",
+		LINE(7) LINE(8), LINE(7) "hello\n", "\ufeff" LINE(7), "\r\n",
+		"paxosctl instance 00000000000000000007\r\n",
+		"paxosctl instance 00000000000000000007",
+		"paxosctl instance 0000000000000000007\n",
+		"paxosctl instance 18446744073709551616\n",
+		"paxosctl position 00000000000000000007\n",
+		"paxosctl instance 00000000000000000007 more\n",
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
@@ -100,6 +113,8 @@ static void damaged_notes_are_refused_and_not_changed(void)
 		save(files[i]);
 		check(use(notes, 9) && strstr(said, "is no state file") && file_is(files[i]));
 	}
+	save("");
+	check(!truncate(path, 100) && use(notes, 9) && strstr(said, "is no state file"));
 }
 
 int main(void)
@@ -107,9 +122,10 @@ int main(void)
 	close(mkstemp(path));
 	run(new_file_is_never_left_empty);
 	run(empty_file_causes_a_warning);
-	run(old_file_gets_notes_and_keeps_its_comment);
+	run(file_without_notes_gets_them);
+	run(comments_after_the_notes_are_kept);
 	run(program_without_notes_keeps_them);
-	run(damaged_notes_are_refused_and_not_changed);
+	run(other_file_is_refused_and_not_changed);
 	unlink(path);
 	return finish();
 }

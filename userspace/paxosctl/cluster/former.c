@@ -40,8 +40,8 @@ static void formers_read(const struct stored *s, struct formers *f)
 
 	*f = (struct formers){ .group = s->spec.group.id };
 	if (!stored_is_hidden(s->spec.name) && stored_has(s->spec.name, STORED_FORMER))
-		batch_each(stored_path(s->spec.name, STORED_FORMER, path), formers_line, f,
-			   "the rest of the file is ignored");
+		(void)batch_each_stored(stored_path(s->spec.name, STORED_FORMER, path),
+					formers_line, f, "the rest of the file is ignored");
 }
 
 void former_record(const struct stored *s, uint32_t node, const struct paxosnl_address *address)

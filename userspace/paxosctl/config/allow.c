@@ -159,8 +159,8 @@ int allowed_read(const char *name, struct allowed *a)
 	*a = (struct allowed){ .socket = { only_root, only_root }, .size = SIZE_DEFAULT };
 	if (!stored_has(name, STORED_ACCESS))
 		return EXIT_DONE;
-	return batch_each(stored_path(name, STORED_ACCESS, path), allowed_line, a,
-			  "correct the file or delete it");
+	return batch_each_stored(stored_path(name, STORED_ACCESS, path), allowed_line, a,
+				 "correct the file or delete it");
 }
 
 /* This has a file of its own, because an earlier service refuses a new word in the other. */

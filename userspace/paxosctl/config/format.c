@@ -168,7 +168,7 @@ static int parse_line(void *data, int argc, char **argv)
 int stored_read_list(const char *path, struct stored **list, const char *effect)
 {
 	struct parser p = { .use = SETTINGS_ADD };
-	const int rc = batch_each(path, parse_line, &p, effect);
+	const int rc = batch_each_stored(path, parse_line, &p, effect);
 
 	*list = p.s;
 	return rc;
@@ -180,7 +180,10 @@ static int parse_file(const char *path, struct stored *s, enum settings_use use)
 	int rc;
 
 	memset(s, 0, sizeof(*s));
-	rc = batch_each(path, parse_line, &p, "the file is invalid");
+	if (use == SETTINGS_SHARED)
+		rc = batch_each(path, parse_line, &p, "the file is invalid");
+	else
+		rc = batch_each_stored(path, parse_line, &p, "the file is invalid");
 	if (!rc && !*s->spec.name)
 		rc = fail("\"%s\" has no \"group add\"", path);
 	return rc;

@@ -52,7 +52,7 @@ static struct print *helper_event(struct helper *h, const char *event, uint64_t 
 static void helper_event_end(struct helper *h)
 {
 	print_end(&h->ctl->print);
-	ctl_unwritten(h->ctl);
+	(void)ctl_unwritten(h->ctl);
 }
 
 void helper_say(struct helper *h, const char *event, uint64_t instance)

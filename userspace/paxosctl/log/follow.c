@@ -509,8 +509,8 @@ int log_follow(struct ctl *ctl, int argc, char **argv)
 	if (!rc && *follow.file.path)
 		rc = follow_open(&follow);
 	rc = rc ? : follow_begin(&follow, !raw);
-	if (follow.file.fd >= 0)
-		fdatasync(follow.file.fd);
+	if (follow.file.fd >= 0 && position_flush(&follow.file) && !rc)
+		rc = EXIT_USAGE;
 	position_close(&follow.file);
 	return rc;
 }

@@ -33,8 +33,9 @@ struct position {
 };
 
 uint64_t position_hash(uint64_t before, const void *bytes, size_t length);
-int position_open(struct position *p);
-int position_write(const struct position *p, bool durable);
+[[nodiscard]] int position_open(struct position *p);
+[[nodiscard]] int position_write(const struct position *p, bool durable);
+[[nodiscard]] int position_flush(const struct position *p);
 void position_close(struct position *p);
 
 /* append.c */
@@ -48,7 +49,7 @@ struct bulk;
 bool bulk_continues(const struct bulk *b);
 void bulk_line(struct bulk *b, const char *bytes, size_t length, bool open);
 void bulk_result(struct bulk *b, const struct paxosnl_receipt *receipt);
-int bulk_save(struct bulk *b, const struct paxosnl_session *session);
+[[nodiscard]] int bulk_save(struct bulk *b, const struct paxosnl_session *session);
 
 /* submit.c */
 
@@ -89,7 +90,7 @@ struct submit_order {
 
 int fail_unwritten(const struct ctl *ctl, const char *why, const char *group, uint64_t client,
 		   uint64_t first, uint64_t last);
-int submit_values(struct ctl *ctl, const struct submit_order *order);
+[[nodiscard]] int submit_values(struct ctl *ctl, const struct submit_order *order);
 
 /* follow.c */
 
@@ -106,8 +107,8 @@ int do_log(struct ctl *ctl, int argc, char **argv);
 
 /* outcome.c */
 
-int outcome_find(struct ctl *ctl, const char *group, struct fate *fate, bool close,
-		 uint32_t timeout);
+[[nodiscard]] int outcome_find(struct ctl *ctl, const char *group, struct fate *fate, bool close,
+			       uint32_t timeout);
 void print_applied(struct print *p, uint64_t instance);
 int fail_unknown(const struct ctl *ctl, const char *where, const char *why, const char *group,
 		 uint64_t client, uint64_t first, uint64_t last);

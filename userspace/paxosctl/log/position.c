@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * State files, in which "log follow" and "log append" keep their position. A state file has a line
- * of numbers, and a second one with notes, which release 0.2 takes for a comment. Both have a fixed
+ * of numbers, and a second one with notes, which the files of 0.1 and 0.2 lack. Both have a fixed
  * length and fit into one disk sector. So they can be overwritten in place, and a crash leaves
- * either the old lines or the new ones. If an editor has saved the file, position_open() moves
- * these lines back to the start.
+ * either the old lines or the new ones.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -14,11 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "log.h"
-#include "util/text.h"
 
 #define POSITION_MAX	512
 #define POSITION_DIGITS	20
@@ -59,47 +56,49 @@ static char *position_format_line(char *at, const char *head, const struct posit
 	return stpcpy(at, "\n");
 }
 
-static size_t position_format(const struct position *p, char text[POSITION_MAX], bool notes)
+static size_t position_format(const struct position *p, char text[POSITION_MAX])
 {
 	char *at = position_format_line(text, "paxosctl", p->fields, p->count);
 
-	if (notes && p->notes)
+	if (p->notes)
 		at = position_format_line(at, POSITION_NOTES, p->notes, position_count_notes(p));
 	return (size_t)(at - text);
 }
 
-static const char *position_word(char *line, char **rest)
-{
-	return strtok_r(line, TEXT_BLANKS, rest) ? : "";
-}
-
 /*
- * Accept only the words that position_format() writes. So a file that is cut short is not misread,
- * and if the user gives the path of some other file by mistake, that file is not overwritten.
+ * Accept only a line as position_format_line() writes it. So a file that is cut short is not
+ * misread, and if the user gives the path of some other file by mistake, that file is not
+ * overwritten. Returns the length of the line, or 0.
  */
-static bool position_parse(char *line, const struct position_field *fields, size_t count)
+static size_t position_parse(const char *text, const char *head,
+			     const struct position_field *fields, size_t count)
 {
-	const char *digits;
-	char *rest;
-	size_t i;
+	size_t at = strlen(head), i;
+	char again[POSITION_MAX];
 
-	if (strcmp(position_word(line, &rest), "paxosctl"))
-		return false;
 	for (i = 0; i < count; i++) {
-		if (strcmp(position_word(NULL, &rest), fields[i].name))
-			return false;
-		digits = position_word(NULL, &rest);
-		if (strlen(digits) != POSITION_DIGITS ||
-		    !number_parse(digits, 0, UINT64_MAX, fields[i].number))
-			return false;
+		at += strlen(fields[i].name) + 2;
+		if (at > strlen(text))
+			return 0;
+		*fields[i].number = strtoull(text + at, NULL, 10);
+		at += POSITION_DIGITS;
 	}
-	return !*position_word(NULL, &rest);
+	position_format_line(again, head, fields, count);
+	return strncmp(text, again, at + 1) ? 0 : at + 1;
 }
 
-static int position_refuse(const struct position *p, const char *why)
+/* Releases up to 0.8 have kept a user's comments after their lines. */
+static bool position_has_only_comments(const char *text)
 {
-	return fail("\"%s\" is no state file of \"%s\"%s%s", p->path, ctl_running(),
-		    why ? ": " : "", why ? : "");
+	for (text += strspn(text, "\n"); *text == '#'; text += strspn(text, "\n"))
+		text = strchrnul(text, '\n');
+	return !*text;
+}
+
+static int position_refuse(const struct position *p)
+{
+	return fail("\"%s\" is no state file of \"%s\", or an editor has changed it: expected ASCII that begins with \"paxosctl\", LF after each line, and no byte order mark",
+		    p->path, ctl_running());
 }
 
 /* The file may come from mktemp, but it may also have lost its content. */
@@ -109,66 +108,20 @@ static void position_warn_empty(const struct position *p)
 	     ctl_running());
 }
 
-/*
- * Reads the numbers from @file, and writes its usual form to @clean: the lines, then the comments.
- * A blank file is a new one, whose usual form is empty.
- */
-static int position_read(const struct position *p, FILE *file, char *clean)
+static int position_load(const struct position *p, const char *text)
 {
-	char *const comments = clean + POSITION_MAX, *end = comments;
-	bool found = false, noted = false, good = true;
-	struct text t;
+	const size_t first = position_parse(text, "paxosctl", p->fields, p->count);
+	const char *rest = text + first;
+	size_t second = 0;
 
-	text_begin(&t, file);
-	while (good && text_line(&t)) {
-		char *comment = strchrnul(t.line, '#');
-
-		if (p->notes && !strncmp(t.line, POSITION_NOTES, strlen(POSITION_NOTES))) {
-			good = found && !noted && position_parse(strchr(t.line, ' '), p->notes,
-								 position_count_notes(p));
-			noted = true;
-			continue;
-		}
-		end = stpcpy(stpcpy(end, comment), *comment ? "\n" : "");
-		*comment = '\0';
-		if (!t.line[strspn(t.line, TEXT_BLANKS)])
-			continue;
-		good = !found && position_parse(t.line, p->fields, p->count);
-		found = true;
-	}
-	text_end(&t);
-	if (t.error || !good || (!found && end != comments))
-		return position_refuse(p, t.error ? : t.odd ? t.hint + strlen("; ") : NULL);
-	/* The notes must have their place before the comments, which they would overwrite. */
-	if (found)
-		memmove(clean + position_format(p, clean, noted || end != comments), comments,
-			(size_t)(end - comments) + 1);
-	else
-		position_warn_empty(p);
-	return EXIT_DONE;
-}
-
-/* Reads the bytes of the file, and rewrites it if an editor has changed its form. */
-static int position_load(const struct position *p, char *saved, size_t length)
-{
-	/* Two bytes of UTF-16 can become three. */
-	char clean[POSITION_MAX + 2 * POSITION_SAVED] = "";
-	FILE *file = fmemopen(saved, length, "r");
-	size_t used;
-	int rc;
-
-	if (!file)
-		return position_fail(p, "read");
-	rc = position_read(p, file, clean);
-	fclose(file);
-	used = strlen(clean);
-	if (rc || (used == length && !memcmp(clean, saved, length)))
-		return rc;
-	/* Blank lines cover the old bytes, so a crash before ftruncate() leaves a good file. */
-	length = MAX(length, used);
-	memset(clean + used, '\n', length - used);
-	if (pwrite(p->fd, clean, length, 0) != (ssize_t)length || fdatasync(p->fd) ||
-	    ftruncate(p->fd, (off_t)used))
+	if (first && p->notes)
+		second = position_parse(rest, POSITION_NOTES, p->notes, position_count_notes(p));
+	rest += second;
+	if (!first || !position_has_only_comments(rest) ||
+	    (p->notes && strstr(rest, POSITION_NOTES)))
+		return position_refuse(p);
+	/* The notes would overwrite a part of a comment that is in their place. */
+	if (p->notes && !second && *rest && ftruncate(p->fd, (off_t)first))
 		return position_fail(p, "write");
 	return EXIT_DONE;
 }
@@ -211,13 +164,20 @@ int position_open(struct position *p)
 	length = pread(p->fd, text, sizeof(text), 0);
 	if (length < 0)
 		return position_fail(p, "read");
-	if (length == sizeof(text))
-		return position_refuse(p, "it is too long");
-	if (length)
-		return position_load(p, text, (size_t)length);
+	if (length == sizeof(text) || memchr(text, '\0', (size_t)length))
+		return position_refuse(p);
+	text[length] = '\0';
+	if (text[strspn(text, "\n")])
+		return position_load(p, text);
 	if (!is_new)
 		position_warn_empty(p);
 	return position_write(p, false) ? : position_sync_name(p);
+}
+
+/* Wait for the disk, unless the file is one such as /dev/null. Returns EXIT_DONE or EXIT_USAGE. */
+int position_flush(const struct position *p)
+{
+	return fdatasync(p->fd) && errno != EINVAL ? position_fail(p, "write") : EXIT_DONE;
 }
 
 /**
@@ -230,12 +190,11 @@ int position_open(struct position *p)
 int position_write(const struct position *p, bool durable)
 {
 	char text[POSITION_MAX];
-	const size_t length = position_format(p, text, true);
+	const size_t length = position_format(p, text);
 
-	if (pwrite(p->fd, text, length, 0) != (ssize_t)length ||
-	    (durable && fdatasync(p->fd) && errno != EINVAL))
+	if (pwrite(p->fd, text, length, 0) != (ssize_t)length)
 		return position_fail(p, "write");
-	return EXIT_DONE;
+	return durable ? position_flush(p) : EXIT_DONE;
 }
 
 void position_close(struct position *p)

@@ -15,7 +15,6 @@
 
 #include "log.h"
 #include "logic/session.h"
-#include "util/text.h"
 
 #define PROPOSE_TIMEOUT	10000u	/* milliseconds */
 
@@ -423,7 +422,6 @@ static int propose_line(struct propose *propose, FILE *file)
 /* Proposes each line as a value, and stops at the first value that is not chosen. */
 static int propose_lines(struct propose *propose)
 {
-	bool checked = false;
 	char where[32];
 	int rc, more;
 
@@ -434,7 +432,6 @@ static int propose_lines(struct propose *propose)
 		more = propose_line(propose, stdin);
 		if (more <= 0)
 			break;
-		text_warn_utf16(propose->value, propose->length, &checked);
 		rc = propose_one(propose);
 		if (rc)
 			return rc;

@@ -786,7 +786,8 @@ int service_supervise(struct ctl *ctl, const struct service_options *options)
 		lock = service_claim();
 	if (lock >= 0) {
 		service_disconnect(&s);
-		ctl_unwritten(ctl);
+		/* The jobs must not inherit buffered output. A broken log stops no group. */
+		(void)ctl_unwritten(ctl);
 		report_open();
 		disks_watch(&s.disks);
 		service_loop(&s);

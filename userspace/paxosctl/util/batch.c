@@ -11,9 +11,16 @@
 
 static bool is_word(const char *text, const char *word)
 {
-	const size_t length = strcspn(text, TEXT_BLANKS);
+	const size_t length = strlen(word);
 
-	return length == strlen(word) && !strncmp(text, word, length);
+	return !strncmp(text, word, length) && (!text[length] || text_blanks(text + length));
+}
+
+static bool is_line(const char *line, const char *text)
+{
+	const size_t length = strlen(text);
+
+	return !strncmp(line, text, length) && !line[length + text_blanks(line + length)];
 }
 
 /**
@@ -40,7 +47,7 @@ int batch_split(char *line, char ***argv, int *argc)
 	for (;;) {
 		char quote = '\0';
 
-		line += strspn(line, TEXT_BLANKS);
+		line += text_blanks(line);
 		if (*argc && is_word(line, BATCH_PLAINTEXT))
 			line += strlen("#:");
 		if (!*line || *line == '#')
@@ -54,7 +61,7 @@ int batch_split(char *line, char ***argv, int *argc)
 		}
 		(*argv)[(*argc)++] = line;
 		for (to = line; *line; line++) {
-			if (!quote && strchr(TEXT_BLANKS, *line))
+			if (!quote && text_blanks(line))
 				break;
 			if (quote && *line == quote)
 				quote = '\0';
@@ -65,30 +72,28 @@ int batch_split(char *line, char ***argv, int *argc)
 		}
 		if (quote)
 			return -EINVAL;
-		if (*line)
-			line++;
+		line += text_blanks(line);
 		*to = '\0';
 	}
 	(*argv)[*argc] = NULL;
 	return 0;
 }
 
-/* Returns the comment, or NULL. Sets @odd to an odd character before it that no quotes enclose. */
-static const char *batch_scan(const char *line, const char **odd)
+/* Returns the comment of a line, or NULL. */
+static const char *batch_comment(const char *line)
 {
-	const char *at;
+	const char *at, *word = line;
 	char quote = '\0';
 
-	*odd = NULL;
 	for (at = line; *at; at++) {
 		if (quote)
 			quote = *at == quote ? '\0' : quote;
 		else if (*at == '"' || *at == '\'')
 			quote = *at;
-		else if (*at == '#' && (at == line || strchr(TEXT_BLANKS, at[-1])))
+		else if (*at == '#' && at == word)
 			return at;
-		else if (!*odd)
-			*odd = text_odd(line, at);
+		else if (at >= word && text_blanks(at))
+			word = at + text_blanks(at);
 	}
 	return NULL;
 }
@@ -97,7 +102,7 @@ static const char *batch_scan(const char *line, const char **odd)
 static bool batch_hides_command(const char *comment)
 {
 	while (comment && (comment = strchr(comment, '\r'))) {
-		comment += strspn(comment, TEXT_BLANKS);
+		comment += text_blanks(comment);
 		if (*comment && *comment != '#')
 			return true;
 	}
@@ -119,39 +124,82 @@ static bool batch_cut_backslash(struct text *t)
  */
 static bool batch_line(struct text *t, bool *commented)
 {
-	const char *odd;
-
 	for (;;) {
 		if (!text_line(t))
 			return false;
-		if (!*commented || !strspn(t->line, TEXT_BLANKS))
+		if (!*commented || !text_blanks(t->line))
 			break;
 		*commented = batch_cut_backslash(t);
 	}
 	*commented = false;
 	while (batch_cut_backslash(t)) {
-		*commented = batch_scan(t->line, &odd);
+		*commented = batch_comment(t->line);
 		if (*commented || !text_continue(t))
 			break;
 	}
 	return !t->error;
 }
 
-/* A value or a path may have any character, so the command runs with it. */
-static int batch_check(const struct text *t, const char *path)
+static int batch_run(char *line, int (*run)(void *data, int argc, char **argv), void *data)
 {
-	const char *odd;
+	char **argv = NULL;
+	int argc, rc;
 
-	if (batch_hides_command(batch_scan(t->line, &odd)))
+	if (batch_hides_command(batch_comment(line)))
 		return fail("the comment goes on after a carriage return (CR): end each line with LF or CRLF");
-	if (odd)
-		fail("%s:%lu: warning: the line has %s", path, t->number, odd);
-	return EXIT_DONE;
+	rc = batch_split(line, &argv, &argc);
+	if (rc)
+		rc = fail("%s", rc == -EINVAL ? "a quote is not closed" : "out of memory");
+	else if (argc)
+		rc = run(data, argc, argv);
+	free(argv);
+	return rc;
+}
+
+static int batch_read(const char *path, bool is_stored,
+		      int (*run)(void *data, int argc, char **argv), void *data, const char *effect)
+{
+	bool is_stdin = !strcmp(path, "-");
+	FILE *file = is_stdin ? stdin : fopen(path, "re");
+	struct text t = { .file = file, .is_stored = is_stored };
+	bool commented = false, lacks_end = false;
+	const char *end_hint = "";
+	char buffer[BUFSIZ];
+	int rc = EXIT_DONE;
+
+	if (!file)
+		return fail("cannot open \"%s\": %s", path,
+			    strerror(errno));
+	/* The file may hold a key, and fclose() would not wipe a buffer of its own. */
+	if (!is_stdin)
+		setvbuf(file, buffer, _IOFBF, sizeof(buffer));
+	while (!rc && batch_line(&t, &commented)) {
+		const char *hint = text_hint(t.line, batch_comment(t.line));
+
+		if (is_line(t.line, lacks_end ? BATCH_END : BATCH_BEGIN))
+			lacks_end = !lacks_end;
+		if (!*end_hint)
+			end_hint = text_hint(t.line, NULL);
+		rc = batch_run(t.line, run, data);
+		if (rc)
+			fail("%s:%lu: command failed, %s%s", path, t.number, effect,
+			     rc == EXIT_USAGE ? hint : "");
+	}
+	if (t.error)
+		rc = fail("cannot read \"%s\": line %lu: %s", path, t.number, t.error);
+	else if (!rc && lacks_end)
+		rc = fail("\"%s\" has lost its end, because no line is \"" BATCH_END "\": %s%s",
+			  path, effect, end_hint);
+	text_end(&t);
+	if (!is_stdin)
+		fclose(file);
+	explicit_bzero(buffer, sizeof(buffer));
+	return rc;
 }
 
 /**
  * batch_each - call a function for each command in a file, until one fails
- * @path: the file, "-" = standard input
+ * @path: the file, "-" = standard input; it must be UTF-8 text
  * @run: gets the words of a command, and returns an exit code
  * @data: first argument of @run
  * @effect: text that is appended to the error message if a command fails, for example "no group was
@@ -162,54 +210,12 @@ static int batch_check(const struct text *t, const char *path)
 int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), void *data,
 	       const char *effect)
 {
-	bool is_stdin = !strcmp(path, "-");
-	FILE *file = is_stdin ? stdin : fopen(path, "re");
-	bool commented = false, lacks_end = false;
-	unsigned long done = 0;
-	char buffer[BUFSIZ];
-	int rc = EXIT_DONE;
-	struct text t;
+	return batch_read(path, false, run, data, effect);
+}
 
-	if (!file)
-		return fail("cannot open \"%s\": %s", path,
-			    strerror(errno));
-	/* The file may hold a key, and fclose() would not wipe a buffer of its own. */
-	if (!is_stdin)
-		setvbuf(file, buffer, _IOFBF, sizeof(buffer));
-	text_begin(&t, file);
-	while (!rc && batch_line(&t, &commented)) {
-		char **argv = NULL;
-		int argc;
-
-		if (!strcmp(t.line, lacks_end ? BATCH_END : BATCH_BEGIN))
-			lacks_end = !lacks_end;
-		rc = batch_check(&t, path);
-		switch (batch_split(t.line, &argv, &argc)) {
-		case 0:
-			if (argc && !rc)
-				rc = run(data, argc, argv);
-			break;
-		case -EINVAL:
-			rc = fail("a quote is not closed");
-			break;
-		default:
-			rc = fail("out of memory");
-			break;
-		}
-		free(argv);
-		if (rc)
-			fail("%s:%lu: command failed, %s%s", path, t.number, effect,
-			     t.odd > done ? t.hint : "");
-		done = t.number;
-	}
-	if (t.error)
-		rc = fail("cannot read \"%s\": line %lu: %s", path, t.number, t.error);
-	else if (!rc && lacks_end)
-		rc = fail("\"%s\" has lost its end, because no line is \"" BATCH_END "\": %s%s",
-			  path, effect, t.hint);
-	text_end(&t);
-	if (!is_stdin)
-		fclose(file);
-	explicit_bzero(buffer, sizeof(buffer));
-	return rc;
+/* Like batch_each(), for a host's configuration, which has each path in its original bytes. */
+int batch_each_stored(const char *path, int (*run)(void *data, int argc, char **argv), void *data,
+		      const char *effect)
+{
+	return batch_read(path, true, run, data, effect);
 }

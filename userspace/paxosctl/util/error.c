@@ -4,6 +4,7 @@
  * code.
  */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -36,6 +37,21 @@ const char *fail_last(void)
 	return last;
 }
 
+/* A message may quote a user's word or file, which must not send commands to a terminal. */
+static void __attribute__((format(printf, 1, 0)))
+message_print(const char *format, va_list args, const char *why)
+{
+	char *text;
+
+	progress_end();
+	if (vasprintf(&text, format, args) < 0) {
+		fputs("paxosctl: out of memory\n", stderr);
+		return;
+	}
+	fprintf(stderr, "paxosctl: %s%s%s\n", printable(text), why ? ": " : "", why ? : "");
+	free(text);
+}
+
 static void __attribute__((format(printf, 1, 0)))
 fail_print(const char *format, va_list args, const char *why)
 {
@@ -48,14 +64,11 @@ fail_print(const char *format, va_list args, const char *why)
 	used = strlen(last);
 	if (why)
 		snprintf(last + used, sizeof(last) - used, ": %s", why);
+	printable(last);
 	if (!*first)
 		memcpy(first, last, sizeof(first));
-	if (quiet)
-		return;
-	progress_end();
-	fputs("paxosctl: ", stderr);
-	vfprintf(stderr, format, args);
-	fprintf(stderr, "%s%s\n", why ? ": " : "", why ? : "");
+	if (!quiet)
+		message_print(format, args, why);
 }
 
 /**
@@ -85,12 +98,9 @@ void note(const struct ctl *ctl, const char *format, ...)
 
 	if (ctl->print.json)
 		return;
-	progress_end();
-	fputs("paxosctl: ", stderr);
 	va_start(args, format);
-	vfprintf(stderr, format, args);
+	message_print(format, args, NULL);
 	va_end(args);
-	putc('\n', stderr);
 }
 
 /* The modprobe of SLES refuses modules that SUSE does not support, unless /etc allows them. */

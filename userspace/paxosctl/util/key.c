@@ -35,7 +35,7 @@ static bool key_is_zero(const uint8_t bytes[PAXOS_KEY_LEN])
 
 static bool key_line_is_empty(const char *text)
 {
-	text += strspn(text, TEXT_BLANKS);
+	text += text_blanks(text);
 	return !*text || *text == '#';
 }
 
@@ -61,7 +61,7 @@ static bool key_find(struct text *t, uint8_t bytes[PAXOS_KEY_LEN])
 	while (text_line(t)) {
 		if (key_line_is_empty(t->line))
 			continue;
-		if (found || !key_parse(t->line + strspn(t->line, TEXT_BLANKS), bytes))
+		if (found || !key_parse(t->line + text_blanks(t->line), bytes))
 			return false;
 		found = true;
 	}
@@ -83,8 +83,9 @@ static bool key_find(struct text *t, uint8_t bytes[PAXOS_KEY_LEN])
  */
 int key_read(const char *path, struct key *key)
 {
+	struct text t = { .is_stored = true };
 	struct stat status;
-	struct text t;
+	const char *hint;
 	FILE *file;
 	bool good;
 
@@ -95,8 +96,9 @@ int key_read(const char *path, struct key *key)
 	if (!realpath(path, key->path))
 		key->path[0] = '\0';
 	setvbuf(file, NULL, _IONBF, 0);
-	text_begin(&t, file);
+	t.file = file;
 	good = key_find(&t, key->bytes);
+	hint = good || t.error ? "" : text_hint(t.line, strchr(t.line, '#'));
 	if (good && !fstat(fileno(file), &status) && status.st_uid && status.st_uid != geteuid())
 		fprintf(stderr,
 			"paxosctl: warning: key file \"%s\" belongs to another user, try \"chown root\"; the key is used nevertheless\n",
@@ -107,7 +109,7 @@ int key_read(const char *path, struct key *key)
 		return fail("cannot read key file \"%s\": %s", path, t.error);
 	if (!good)
 		return fail("invalid key file \"%s\": expected 64 hexadecimal digits, as \"paxosctl genkey\" prints them%s",
-			    path, t.hint);
+			    path, hint);
 	if (key_is_zero(key->bytes))
 		return fail("invalid key file \"%s\": the key is all zeros, make one with \"paxosctl genkey\"",
 			    path);

@@ -182,7 +182,7 @@ bool ctl_asks_help(const char *word);
 const char *ctl_synonym(const char *word);
 const char *ctl_help(void);
 const char *ctl_running(void);
-int ctl_check_sandbox(void);
+[[nodiscard]] int ctl_check_sandbox(void);
 int ctl_command(struct ctl *ctl, const char *object,
 		const struct command *commands, size_t count, int argc,
 		char **argv);
@@ -211,8 +211,8 @@ int ctl_open(struct ctl *ctl);
 int ctl_open_group(struct ctl *ctl, const char *name);
 bool ctl_uses_service(const struct ctl *ctl);
 void ctl_unwatch(struct ctl *ctl);
-const char *ctl_unwritten(struct ctl *ctl);
-int ctl_flush(struct ctl *ctl, int rc);
+[[nodiscard]] const char *ctl_unwritten(struct ctl *ctl);
+[[nodiscard]] int ctl_flush(struct ctl *ctl, int rc);
 
 /* args.c */
 
@@ -286,7 +286,7 @@ struct key {
 	char path[PATH_MAX];
 };
 
-int key_read(const char *path, struct key *key);
+[[nodiscard]] int key_read(const char *path, struct key *key);
 int do_genkey(struct ctl *ctl, int argc, char **argv);
 
 /* netns.c */
@@ -302,8 +302,10 @@ int netns_each(struct ctl *ctl, int (*run)(struct ctl *ctl));
 /* The word "plaintext" in a form that release 0.8 skips as a comment. */
 #define BATCH_PLAINTEXT	"#:plaintext"
 
-int batch_each(const char *path, int (*run)(void *data, int argc, char **argv), void *data,
-	       const char *effect);
+[[nodiscard]] int batch_each(const char *path, int (*run)(void *data, int argc, char **argv),
+			     void *data, const char *effect);
+[[nodiscard]] int batch_each_stored(const char *path, int (*run)(void *data, int argc, char **argv),
+				    void *data, const char *effect);
 int batch_split(char *line, char ***argv, int *argc);
 
 /* path.c */
@@ -313,7 +315,6 @@ bool path_may_exist(const char *path);
 /* clock.c */
 
 uint64_t now_ms(void);
-uint64_t now_us(void);
 uint64_t wall_ms(void);
 
 /* program.c */

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "paxosctl.h"
+#include "text.h"
 #include "progress.h"
 
 void print_init(struct print *p, FILE *file, bool json, bool pretty)
@@ -300,19 +301,13 @@ void print_name(struct print *p, const char *key, const char *label, const char 
 /* Are the bytes UTF-8 without control characters? */
 static bool is_plain_text(const unsigned char *bytes, size_t length)
 {
-	json_t *text;
-	bool is_utf8;
-
 	for (size_t i = 0; i < length; i++) {
 		const bool is_c1 = i && bytes[i - 1] == 0xc2 && bytes[i] < 0xa0;
 
 		if (bytes[i] < ' ' || bytes[i] == 0x7f || is_c1)
 			return false;
 	}
-	text = json_stringn((const char *)bytes, length);
-	is_utf8 = text;
-	json_decref(text);
-	return is_utf8;
+	return text_is_utf8((const char *)bytes, length);
 }
 
 /* Prints a user's bytes unchanged. But a terminal gets them quoted, unless they are plain text. */
