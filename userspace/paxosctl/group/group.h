@@ -8,9 +8,9 @@
 
 /* group.c */
 
-int group_change(struct ctl *ctl, const struct paxosnl_group *group,
-		 const struct paxosnl_path *path);
-int group_remove(struct ctl *ctl, const char *name, const char *journal);
+[[nodiscard]] int group_change(struct ctl *ctl, const struct paxosnl_group *group,
+			       const struct paxosnl_path *path);
+[[nodiscard]] int group_remove(struct ctl *ctl, const char *name, const char *journal);
 int do_group(struct ctl *ctl, int argc, char **argv);
 
 /* show.c */
@@ -49,7 +49,8 @@ int group_scrub(struct ctl *ctl, int argc, char **argv);
 
 /* member.c */
 
-int member_remove(struct ctl *ctl, const char *group, uint32_t node, uint32_t timeout);
+[[nodiscard]] int member_remove(struct ctl *ctl, const char *group, uint32_t node,
+				uint32_t timeout);
 int do_member(struct ctl *ctl, int argc, char **argv);
 void member_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl_member *member);
 

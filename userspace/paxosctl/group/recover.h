@@ -10,7 +10,8 @@
 
 uint64_t recover_clock(void);
 bool recover_clock_is_set(uint64_t clock);
-int recover_ask(struct paxosnl *nl, const char *name, uint64_t jump, uint64_t instance[2]);
+[[nodiscard]] int recover_ask(struct paxosnl *nl, const char *name, uint64_t jump,
+			      uint64_t instance[2]);
 int group_recover(struct ctl *ctl, int argc, char **argv);
 
 #endif /* PAXOSCTL_RECOVER_H */

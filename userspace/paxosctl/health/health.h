@@ -6,7 +6,7 @@
 #include "util/paxosctl.h"
 
 int group_health(struct ctl *ctl, int argc, char **argv);
-int health_report(struct ctl *ctl, const char *name);
+[[nodiscard]] int health_report(struct ctl *ctl, const char *name);
 
 /* For "cluster status" */
 
@@ -20,7 +20,7 @@ struct status_finding;
 int health_list(struct ctl *ctl, json_t *names);
 bool health_expects(struct ctl *ctl, const char *name);
 int health_fail_no_groups(void);
-int health_tell(struct ctl *ctl, const char *name, bool listed, struct status *s);
+[[nodiscard]] int health_tell(struct ctl *ctl, const char *name, bool listed, struct status *s);
 bool health_drop_passing(struct status *s);
 void health_glance(struct ctl *ctl, const char *name, struct status *s);
 void health_weigh(struct status_finding *f, bool named, bool skips);

@@ -18,7 +18,7 @@ bool pids_has(const struct pids *set, pid_t pid);
 void pids_add(struct pids *set, pid_t pid);
 void pids_free(struct pids *set);
 
-int job_check(void);
+[[nodiscard]] int job_check(void);
 [[nodiscard]] int job_confine(void);
 struct pids job_list(enum job_scope scope, pid_t except);
 bool job_is_empty(pid_t except);

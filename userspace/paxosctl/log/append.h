@@ -24,8 +24,8 @@ struct lineage {
 uint64_t lineage_target(const struct paxosnl_group *g, const char *topic);
 int lineage_get(struct ctl *ctl, const struct submit_order *order, struct lineage *l);
 bool lineage_is_related(const struct lineage *a, const struct lineage *b);
-bool lineage_keeps(struct ctl *ctl, const char *group, const struct lineage *then,
-		   const struct lineage *now, uint64_t instance);
+[[nodiscard]] bool lineage_keeps(struct ctl *ctl, const char *group, const struct lineage *then,
+				 const struct lineage *now, uint64_t instance);
 
 /* record.c */
 
@@ -80,17 +80,17 @@ struct bulk {
 	bool replaced;
 };
 
-int bulk_open(struct bulk *b);
-int bulk_write(struct bulk *b, bool durable);
+[[nodiscard]] int bulk_open(struct bulk *b);
+[[nodiscard]] int bulk_write(struct bulk *b, bool durable);
 void bulk_set_applied(struct bulk *b, uint64_t lines, uint64_t since);
-int bulk_end(struct bulk *b, int rc);
+[[nodiscard]] int bulk_end(struct bulk *b, int rc);
 
 /* resume.c */
 
-int bulk_resume(struct bulk *b);
+[[nodiscard]] int bulk_resume(struct bulk *b);
 
 /* replay.c */
 
-int bulk_replay(struct bulk *b);
+[[nodiscard]] int bulk_replay(struct bulk *b);
 
 #endif /* PAXOSCTL_APPEND_H */
