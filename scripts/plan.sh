@@ -8,6 +8,7 @@
 
 minutes_with_kmod=90
 minutes_without_kmod=45
+minutes_for_edited_tests=22
 
 declare -A run_seconds	# of each PART:WORD
 declare -A cost		# of each part that is in the plan, in seconds
@@ -104,8 +105,8 @@ seconds_of() {
 	fi
 }
 
-# Print the items whose marked paths have changed. A part that alone needs half of the limit would
-# displace most others, so tests/parts has a shorter form of it.
+# edited_tests SECONDS: print the items whose marked paths have changed. A part that alone takes
+# longer would displace most others, so tests/parts has a shorter form of it.
 edited_tests() {
 	local name seconds
 
@@ -114,7 +115,7 @@ edited_tests() {
 		[[ ${part_paths[$name]} == *' +'* ]] || continue
 		is_changed "$(marked_paths "$name")" || continue
 		seconds=$(seconds_of "$name")
-		((seconds > limit / 2)) || echo "$seconds $name"
+		((seconds > $1)) || echo "$seconds $name"
 	done | cheapest_first
 }
 
@@ -154,11 +155,10 @@ take() {
 	[ "$1" = "$name" ] || selected[$name]+="${selected[$name]:+ }${1#*:}"
 }
 
-# The edited tests come first. They get only half of the time at this point, so that many of them
-# cannot displace the simulator. A twentieth of the limit is a reserve for estimates that are too
-# low.
+# The edited tests come first. They get only a share of the time at this point, so that many of them
+# cannot displace the simulator. A twentieth of the limit is a reserve for low estimates.
 choose_items() {
-	local name word seconds item edited
+	local name word seconds item edited share=$((60 * minutes_for_edited_tests))
 
 	for name in $(tr ' ' '\n' <<<"${gate_rows[*]#*|}" | cut -d : -f 1 | sort -u); do
 		[[ $name == edited || -v part_goal[$name] ]] ||
@@ -168,9 +168,10 @@ choose_items() {
 			run_seconds[$name:$word]=$seconds
 		done <<<"${part_runs[$name]}"
 	done
-	edited=$(edited_tests)
+	((share <= limit / 2)) || share=$((limit / 2))
+	edited=$(edited_tests $share)
 	for item in $edited; do
-		take "$item" $((limit / 2))
+		take "$item" $share
 	done
 	mapfile -t wanted < <(gate_items | awk 'NF && !seen[$0]++')
 	for item in "${wanted[@]}"; do
