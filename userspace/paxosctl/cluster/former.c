@@ -64,7 +64,8 @@ void former_record(const struct stored *s, uint32_t node, const struct paxosnl_a
 		if (f.address[i].family)
 			used += (size_t)sprintf(text + used, "%u %u %s\n", f.group, i + 1,
 						address_format(&f.address[i], one));
-	stored_write_file(name, STORED_FORMER, text, used);
+	if (stored_write_file(name, STORED_FORMER, text, used))
+		fail("warning: a repeated \"cluster remove\" may not know node %u", node);
 	stored_unlock(lock);
 }
 

@@ -67,7 +67,8 @@ int stored_lock_to_read(const char *name);
 bool stored_is_locked(const char *name);
 void stored_unlock(int lock);
 [[nodiscard]] int stored_replace_file(const char *path, const void *bytes, size_t length);
-int stored_write_file(const char *name, const char *suffix, const void *bytes, size_t length);
+[[nodiscard]] int stored_write_file(const char *name, const char *suffix, const void *bytes,
+				    size_t length);
 bool stored_key_equals(const char *name, const uint8_t key[PAXOS_KEY_LEN]);
 [[nodiscard]] int stored_write_key(const char *name, const char *suffix,
 				   const uint8_t key[PAXOS_KEY_LEN]);
