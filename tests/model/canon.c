@@ -9,6 +9,7 @@
  */
 #include "fast/fast.h"
 #include "model.h"
+#include "replica/catchup.h"
 
 static u64 *out;
 static u32 n;
@@ -118,28 +119,27 @@ static void put_peers(const struct paxos_core *core)
 	}
 }
 
-/*
- * Leave out the serial numbers of the LEARN requests. In such a small cluster, it makes no
- * difference in which order the requests were sent.
- */
-static void put_catchup(const struct paxos_catchup *l)
+static void put_catchup(const struct paxos_catchup *c)
 {
-	unsigned int i;
+	const struct paxos_pull *p = &c->pull;
 
-	put(l->target);
-	put((u64)l->source << 32 | (u64)l->several << 16 | (u64)l->class << 8 |
-	    (u64)l->source_chosen << 2 | (u64)l->answered << 1 | l->no_memory);
-	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++) {
-		const struct paxos_learn_request *ask = &l->request[i];
+	put(c->target << 32 | c->votes);
+	put((u64)c->source << 8 | (u64)c->source_chosen << 1 | c->answered);
+	put(p->have << 48 | p->checked << 32 | p->next << 16 | p->upto);
+	put(p->doubted << 32 | (u64)p->stream << 16 | (u64)p->source << 8 | p->blocked);
+}
 
-		if (!ask->from)
-			continue;
-		put(ask->from << 32 | ask->upto);
-		put(ask->asked << 32 | ask->last);
-		put((u64)i << 32 | (u64)ask->source << 8 | (u64)ask->pending << 2 |
-		    (u64)ask->again << 1 | ask->named);
+/* A stream waits at its source until the source has learned the next value. */
+static void put_supplies(const struct paxos_core *core)
+{
+	u64 nodes;
+
+	put(core->supplies.nodes);
+	for (nodes = core->supplies.nodes; nodes; nodes &= nodes - 1) {
+		const struct paxos_supply *s = &core->peer[__ffs64(nodes)].supply;
+
+		put(s->next << 32 | s->upto << 1 | s->votes);
 	}
-	put(0);
 }
 
 /*
@@ -237,13 +237,14 @@ static void put_core(const struct paxos_core *core)
 	put(core->highest_promised);
 	put_log(&core->log);
 	put_proposals(core);
-	if (core->catchup.target > core->log.prefix)
+	if (paxos_catchup_has_work(core))
 		put_catchup(&core->catchup);
+	put_supplies(core);
 	put_peers(core);
-	if (has_leader())
+	if (has_leader()) {
 		put_fast(core);
-	if (setup.pairs)
 		put_notices(core);
+	}
 	if (setup.reading) {
 		put_questions(core);
 		put_confirmations(core);

@@ -56,14 +56,11 @@ void memory_boot(u8 node, u8 starts)
 		.heartbeat = has_leader() ? 10 : 0,
 		.timeout_min = has_leader() ? 50 : 0,
 		.timeout_max = has_leader() ? 100 : 0,
-		.release.features = setup.pairs ? PAXOS_FEATURE_PAIR | PAXOS_FEATURE_BATCH : 0,
 		.boot = 1,
 		.incarnation = { node, starts },
 	};
 	unsigned int i;
 
-	if (setup.reading)
-		config.release.features |= PAXOS_FEATURE_POLL;
 	memset(&mem, 0, sizeof(mem));
 	give_chunks();
 	paxos_core_init(&mem.core, &config, &mem.pool, mem.dir, 1, true, NOW);
@@ -562,10 +559,36 @@ static void normalize_leader(struct paxos_core *core)
 	g->heartbeat.due_at = NEVER;
 	g->streams.retry.at = NEVER;
 	/* A leader whose announcement is due counts as busy, and leaves out notices. */
-	g->announce.due_at = setup.pairs ? 0 : NEVER;
+	g->announce.due_at = 0;
 	g->fast.due_at = g->fast.due_at ? NEVER : 0;
 	g->fast.timeouts = 0;
 	g->fast.penalty = 0;
+}
+
+/*
+ * Give all streams the same number, or the search would not end. A source forgets a stream that it
+ * has finished, so it serves the next one like a new one. Only a tick makes a stream time out.
+ */
+static void normalize_streams(struct paxos_core *core)
+{
+	struct paxos_catchup *c = &core->catchup;
+	struct paxos_pull *p = &c->pull;
+	unsigned int i;
+
+	c->retry_ms = PAXOS_RETRY_MS;
+	c->sequence = 0;
+	c->stopped_at = 0;
+	c->silent = 0;
+	p->cautious = false;
+	p->began_at = NOW;
+	p->asked_at = NOW;
+	p->retry_at = NOW + PAXOS_RETRY_MS;
+	p->doubt_at = NOW + PAXOS_RETRY_MS;
+	p->early.at = NEVER;
+	p->arrived = 0;
+	for (i = 0; i < setup.nodes; i++)
+		if (!(core->supplies.nodes >> i & 1))
+			core->peer[i].supply = (struct paxos_supply){ .stream = 0 };
 }
 
 /*
@@ -582,11 +605,7 @@ void memory_normalize(void)
 	core->now_ns = 1000000ULL * NOW;
 	core->hello_at = mem.starts > 1 && core->volatile_store ? NOW : NEVER;
 	core->init_at = NEVER;
-	core->catchup.retry_ms = PAXOS_RETRY_MS;
-	for (i = 0; i < PAXOS_LEARN_REQUESTS; i++) {
-		core->catchup.request[i].asked_at = NOW;
-		core->catchup.request[i].retry_at = NOW + PAXOS_RETRY_MS;
-	}
+	normalize_streams(core);
 	for (p = core->proposals; p; p = p->next) {
 		p->retry.at = NOW + PAXOS_RETRY_MS;
 		p->retry.us = 1000 * PAXOS_RETRY_MS;

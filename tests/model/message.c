@@ -17,6 +17,7 @@ u32 message_intern(const struct paxos_header *header, const struct paxos_msg *ms
 {
 	u8 key[1 + PAXOS_WIRE_MAX];
 	struct paxos_header h = *header;
+	struct paxos_msg copy = *msg;
 	struct message *m;
 	size_t length;
 	bool fresh;
@@ -25,7 +26,10 @@ u32 message_intern(const struct paxos_header *header, const struct paxos_msg *ms
 	h.type = msg->type;
 	h.sequence = 0;
 	key[0] = to;
-	length = paxos_wire_encode(key + 1, PAXOS_WIRE_MAX, &h, msg);
+	/* The flag only shrinks the source's flow, which is never full here. */
+	if (msg->type == PAXOS_WIRE_LEARN)
+		copy.learn.lost = false;
+	length = paxos_wire_encode(key + 1, PAXOS_WIRE_MAX, &h, &copy);
 	if (!length)
 		die("a message cannot be encoded");
 	id = table_put(&messages, key, 1 + (u32)length, &fresh);

@@ -58,7 +58,7 @@
  * @quorum_2: size of a phase 2 quorum, 0 = a majority
  * @fast: nodes that submit a value, bit node - 1 for each. If not 0, node 1 leads and has opened a
  *	span of one instance, FAST_INSTANCE.
- * @pairs: the nodes have PAXOS_FEATURE_PAIR, and node 1 leads and submits a value
+ * @pairs: node 1 leads and submits a value, and the followers count pairs
  * @reads: for each node, how many reads may begin there. Instance 1 is then decided at the start.
  * @reading: some node has @reads
  * @heir: node that may take over the lead, 0 = none

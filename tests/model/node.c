@@ -201,7 +201,7 @@ static u32 intern_scrubbed(void)
 
 static u32 restore(u8 node, u32 own)
 {
-	if (setup.pairs) {
+	if (has_leader()) {
 		load(node, owns[own].image);
 		memory_show_votes();
 	}
