@@ -158,6 +158,19 @@ static void add_heartbeat(struct text *text, const struct paxos_msg *msg)
 	}
 }
 
+/* Of a repair, print only the range from the first to the last instance that it asks for. */
+static void add_learn(struct text *text, const struct paxos_msg *msg)
+{
+	const uint64_t from = msg->learn.from, wanted = msg->learn.wanted;
+
+	if (msg->learn.stop)
+		add(text, "stop the stream");
+	else if (wanted)
+		add_range(text, from + __ffs64(wanted), from + 63 - __builtin_clzll(wanted));
+	else
+		add_range(text, from, msg->learn.upto);
+}
+
 static void add_fields(struct text *text, const struct paxos_msg *msg)
 {
 	switch (msg->type) {
@@ -201,7 +214,7 @@ static void add_fields(struct text *text, const struct paxos_msg *msg)
 		add_decided(text, &msg->decided);
 		break;
 	case PAXOS_WIRE_LEARN:
-		add_range(text, msg->learn.from, msg->learn.upto);
+		add_learn(text, msg);
 		break;
 	case PAXOS_WIRE_VALUES:
 		add(text, "decided up to %llu", (unsigned long long)msg->values.prefix);
