@@ -30,11 +30,11 @@ struct reader {
 
 typedef int setting_fn(struct reader *r, const char *key, char *value);
 
-static void append(char text[COMMAND_MAX], const char *more, size_t length)
+static void append(char to[COMMAND_MAX], const char *more, size_t length)
 {
-	const size_t used = strlen(text);
+	const size_t used = strlen(to);
 
-	snprintf(text + used, COMMAND_MAX - used, "%.*s", (int)length, more);
+	snprintf(to + used, COMMAND_MAX - used, "%.*s", (int)length, more);
 }
 
 /* Replaces the specifier %i, and the variables that are known so far. */
