@@ -186,7 +186,7 @@ static const struct lie_field fields[] = {
 	FIELD(HEARTBEAT, heartbeat, flags, BITS, 0),
 	FIELD(HEARTBEAT, heartbeat, successor, NUMBER, 0),
 	FIELD(HEARTBEAT, heartbeat, flush, NUMBER, 0),
-	FIELD(HEARTBEAT, heartbeat, pad, PAD, 0),
+	FIELD(HEARTBEAT, heartbeat, unused, PAD, 0),
 
 	HEADER(BARRIER),
 	FIELD(BARRIER, barrier, ballot, BALLOT, 0),
