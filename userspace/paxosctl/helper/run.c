@@ -85,7 +85,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 		rebuild_note_prefix(&h->machine, g->prefix, now_ms());
 		/* helper_trim() reports an error. */
 		if (round)
-			application_follow(&h->st, &h->followed);
+			(void)application_follow(&h->st, &h->followed);
 		helper_search(h, round);
 		helper_trim(h, round);
 		if (round) {

@@ -49,7 +49,7 @@ void holdings_verify(struct store *st);
 
 /* application.c */
 
-int application_follow(struct store *st, uint64_t *read);
+[[nodiscard]] int application_follow(struct store *st, uint64_t *read);
 [[nodiscard]] bool application_register(struct store *st, struct snapshot *s);
 uint32_t application_describe(struct store *st, char text[APPLICATION_TEXT]);
 
