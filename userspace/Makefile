@@ -226,7 +226,7 @@ $(build)/helper_test: override LDFLAGS += $(call wrap,paxosnl_group_trim paxosnl
 	paxosnl_channel_open_rights paxosnl_event_read leader_of tcp_listen waitpid poll \
 	leader_abstain)
 kernel := group_explain nl_subscribe_group $(addprefix paxosnl_, \
-	open close fd event_read barrier_begin barrier_del leader_get submit_close \
+	open close fd event_read barrier_begin leader_get submit_close \
 	channel_open channel_open_rights channel_call \
 	channel_close channel_fd channel_error channel_enter)
 $(build)/log_test: override LDFLAGS += $(call wrap,nl_now nl_uptime poll $(kernel))

@@ -255,7 +255,7 @@ static void allow_end_channels(struct ctl *ctl, const char *name, const struct c
 		     name);
 	else if (error && error != -ENOENT)
 		note(ctl, "other users keep their channels until you restart \"%s\": %s", name,
-		     error == -ENOTTY ? "the module is older than 0.3" : strerror(-error));
+		     strerror(-error));
 }
 
 static int forget_socket(struct ctl *ctl, const char *name, enum socket_kind kind)

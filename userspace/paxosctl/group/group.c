@@ -292,7 +292,6 @@ static int group_del(struct ctl *ctl, int argc, char **argv)
 	return rc;
 }
 
-/* A module before 0.8 has neither such faults nor the request. */
 static int group_clear(struct ctl *ctl, int argc, char **argv)
 {
 	struct paxosnl_group group;

@@ -56,7 +56,7 @@ void enclose_enter(const struct sandbox *s, uint32_t node)
 	setenv("PAXOS_NODE", (char []){ (char)('0' + (node ? : 1)), '\0' }, 1);
 	setenv("PAXOS_UNPRIVILEGED", s->unprivileged && !node ? "1" : "0", 1);
 	setenv("PAXOS_GROUP", s->config.name, 1);
-	/* A program may have linked the library of an earlier release, which knows only these. */
+	/* No default path may lead to the host's files. */
 	sandbox_path(path, "none", "");
 	setenv("PAXOS_RUN_DIR", path, 1);
 	setenv("PAXOS_STATE_DIR", root, 1);
@@ -79,8 +79,8 @@ static int refuse_module(scmp_filter_ctx filter)
 }
 
 /*
- * A process may lose its environment, or have an earlier library. Make the module look unloaded to
- * it, so that it touches none of the host's groups. Returns an exit code.
+ * A process may lose its environment. Make the module look unloaded to it, so that it touches none
+ * of the host's groups. Returns an exit code.
  */
 int enclose_bar_module(void)
 {
