@@ -684,14 +684,16 @@ static void blocks_are_not_trusted_after_a_failed_flush(void)
 static void retirement_fails_if_its_file_is_not_flushed(void)
 {
 	struct store st;
+	int rc;
 
 	begin();
 	value(7, 1);
 	trim(save);
 	check(!store_init(&st, nl, "g"));
 	data_sync_error = ENOSPC;
-	check(store_note_retired(&st, 2) == -ENOSPC);
+	rc = store_note_retired(&st, 2);
 	data_sync_error = 0;
+	check(rc == -ENOSPC);
 	check(!store_note_retired(&st, 2) && store_retired(&st) == 2);
 }
 

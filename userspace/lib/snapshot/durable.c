@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * The file "durable" is a snapshot without state. It says that a service on this host has flushed
- * its own state up to that instance. No member ever gets this file, and release 0.2 does not open
- * it, so neither can take it for the snapshot of a group without an application. P22
+ * its own state up to that instance. No member ever gets this file, so none can take it for the
+ * snapshot of a group without an application. P22
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -149,7 +149,7 @@ static bool durable_exceeds(struct snapshot *s, uint64_t instance, const struct 
 	return exceeds;
 }
 
-/* The mark comes first, because it is all that release 0.2 sees of the service. */
+/* The mark comes first, because it still shows the service after a withdrawal. */
 static int durable_write(struct store *st, struct snapshot *old, uint64_t instance,
 			 const struct label *label)
 {
