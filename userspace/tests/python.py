@@ -1058,6 +1058,23 @@ def test_durable_positions_replace_saves():
             assert a.saves == loads
 
 
+def test_durable_positions_need_no_first_save_under_trim_keep():
+    class Stored(Sum):
+        saves = 0
+
+        def save(self, file):
+            self.saves += 1
+            super().save(file)
+
+    with Sandbox(1, trim='keep 1000') as group:
+        machine = Stored()
+        with group.log(1, machine, timeout=PATIENT, flush=lambda position: None) as log:
+            assert log.execute(b'7') == 7
+            wait_for(lambda: glob.glob(group.directory + '/demo.node1/durable'))
+            assert log.execute(b'1') == 8
+        assert machine.saves == 0
+
+
 def test_durable_positions_go_on_during_a_save():
     class Slow(Sum):
         def freeze(self):
