@@ -451,7 +451,9 @@ uint64_t transfer_round_trip(const struct transfer *t)
 static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first, uint64_t count,
 			  void *bytes)
 {
-	const struct transfer_request request = { .first = htobe64(first), .count = htobe64(count) };
+	const struct transfer_request request = {
+		.first = htobe64(first), .count = htobe64(count),
+	};
 	int rc = transfer_put(t, &request, sizeof(request));
 	uint64_t i;
 
