@@ -12,6 +12,7 @@
 #include "core/member/bootstrap.h"
 #include "core/member/change.h"
 #include "core/member/encryption.h"
+#include "core/member/features.h"
 #include "core/replica/catchup.h"
 #include "core/replica/rekey.h"
 #include "core/state/divergence.h"
@@ -502,6 +503,7 @@ static int put_member(struct sk_buff *skb, struct paxos_group *group, u8 node,
 	    (peer->journal &&
 	     paxos_nlmsg_put_instance(skb, group, PAXOS_A_MEMBER_SAVED, peer->saved)) ||
 	    (version[0] && nla_put_string(skb, PAXOS_A_MEMBER_VERSION, version)) ||
+	    (paxos_features_is_outdated(peer) && nla_put_flag(skb, PAXOS_A_MEMBER_OUTDATED)) ||
 	    (peer->flow.rtt.sampled &&
 	     nla_put_u32(skb, PAXOS_A_MEMBER_ROUND_TRIP, peer->flow.rtt.latest_us)) ||
 	    (peer->silenced && nla_put_flag(skb, PAXOS_A_MEMBER_NO_JOURNAL)) ||

@@ -176,6 +176,115 @@ static void question_is_answered_and_not_believed(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_features_members(&node->core, FUTURE), 0);
 }
 
+static const struct paxos_release outdated = { .version = "0.7" };
+
+static enum paxos_reason answer_as(struct cluster_node *node, u64 nonce, const char *version)
+{
+	struct paxos_msg msg = {
+		.type = PAXOS_WIRE_FEATURES,
+		.features = { .nonce = nonce, .answer = true },
+	};
+
+	memcpy(msg.features.release.version, version, strlen(version));
+	return cluster_receive(node, 2, &msg);
+}
+
+static void only_a_release_before_0_8_is_refused(struct kunit *test)
+{
+	static const struct {
+		const char *version;
+		bool refused;
+	} releases[] = {
+		{ "0.2", true }, { "0.7", true }, { "0.7.1", true }, { "0.7+deb12u1", true },
+		{ "0.8" }, { "0.9" }, { "0.10" }, { "0.70" }, { "1.0" }, { "1.7" }, { "10.2" },
+		{ "0" }, { "0." }, { "0-7" },
+	};
+	size_t i;
+
+	for (i = 0; i < ARRAY_SIZE(releases); i++) {
+		u64 nonce;
+		struct cluster_node *node = asking_node(test, &nonce);
+
+		KUNIT_EXPECT_EQ(test, answer_as(node, nonce, releases[i].version), PAXOS_REASON_OK);
+		KUNIT_EXPECT_EQ_MSG(test, receive(node, 9, false),
+				    releases[i].refused ? PAXOS_REASON_RELEASE : PAXOS_REASON_OK,
+				    "release %s", releases[i].version);
+	}
+}
+
+static void outdated_voter_gets_no_promise(struct kunit *test)
+{
+	const struct paxos_msg prepare = {
+		.type = PAXOS_WIRE_PREPARE,
+		.prepare = { .ballot = paxos_ballot_make(1, 2, true), .from = 1, .nonce = 1 },
+	};
+	u64 nonce;
+	struct cluster_node *node = asking_node(test, &nonce);
+
+	answer_as(node, nonce, "0.7");
+	KUNIT_EXPECT_EQ(test, cluster_receive(node, 2, &prepare), PAXOS_REASON_RELEASE);
+	KUNIT_EXPECT_EQ(test, node->ob->n_out, 0);
+	/* After a restart, it takes part until it has answered again. */
+	hello(node, 2, 1, 7, 0);
+	KUNIT_EXPECT_NE(test, question(node), 0);
+	KUNIT_EXPECT_EQ(test, cluster_receive(node, 2, &prepare), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_PROMISE), 1);
+}
+
+static void question_of_an_outdated_release_refuses_nobody(struct kunit *test)
+{
+	const struct paxos_msg replay = {
+		.type = PAXOS_WIRE_FEATURES,
+		.features = { .nonce = 5, .release = outdated },
+	};
+	u64 nonce;
+	struct cluster_node *node = asking_node(test, &nonce);
+
+	KUNIT_EXPECT_EQ(test, cluster_receive(node, 2, &replay), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, answer_as(node, nonce + 1, "0.7"), PAXOS_REASON_STALE);
+	KUNIT_EXPECT_EQ(test, receive(node, 9, false), PAXOS_REASON_OK);
+}
+
+static bool hears(struct cluster *c, u8 at, u8 member)
+{
+	struct paxos_core *core = cluster_core(c, at);
+
+	return paxos_core_hears(core, paxos_core_peer(core, member));
+}
+
+static void outdated_member_is_silent_until_it_returns_upgraded(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	int starts;
+
+	for (starts = 0; starts < 2; starts++) {
+		restart_as(c, 2, &outdated);
+		cluster_pass(c, 4 * PAXOS_SILENT_MS);
+		KUNIT_EXPECT_FALSE(test, hears(c, 1, 2));
+		KUNIT_EXPECT_TRUE(test, hears(c, 1, 3));
+		KUNIT_EXPECT_STREQ(test, version_of(c, 1, 2), "0.7");
+	}
+	restart_as(c, 2, &later);
+	cluster_pass(c, 4 * PAXOS_SILENT_MS);
+	KUNIT_EXPECT_TRUE(test, hears(c, 1, 2));
+	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->peer[1].admitted);
+	KUNIT_EXPECT_STREQ(test, version_of(c, 1, 2), "9.1");
+}
+
+static void member_whose_answers_are_lost_is_not_refused(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+
+	restart_as(c, 2, &outdated);
+	cluster_pass(c, 4 * PAXOS_SILENT_MS);
+	c->losing = BIT_ULL(PAXOS_WIRE_FEATURES);
+	restart_as(c, 2, &later);
+	cluster_pass(c, 4 * PAXOS_SILENT_MS);
+	KUNIT_EXPECT_STREQ(test, version_of(c, 1, 2), "");
+	KUNIT_EXPECT_TRUE(test, hears(c, 1, 2));
+	KUNIT_EXPECT_TRUE(test, cluster_core(c, 1)->peer[1].admitted);
+}
+
 static struct kunit_case features_cases[] = {
 	KUNIT_CASE(members_learn_each_others_release),
 	KUNIT_CASE(lost_question_is_repeated),
@@ -183,6 +292,11 @@ static struct kunit_case features_cases[] = {
 	KUNIT_CASE(new_boot_ends_the_features),
 	KUNIT_CASE(restart_with_the_same_boot_ends_the_features),
 	KUNIT_CASE(question_is_answered_and_not_believed),
+	KUNIT_CASE(only_a_release_before_0_8_is_refused),
+	KUNIT_CASE(outdated_voter_gets_no_promise),
+	KUNIT_CASE(question_of_an_outdated_release_refuses_nobody),
+	KUNIT_CASE(outdated_member_is_silent_until_it_returns_upgraded),
+	KUNIT_CASE(member_whose_answers_are_lost_is_not_refused),
 	{}
 };
 

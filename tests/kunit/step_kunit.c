@@ -180,6 +180,7 @@ static void message_of_an_unknown_member_is_dropped(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, receive(bed), PAXOS_REASON_NO_MEMBER);
 	make_message(bed, param->type);
 	paxos_core_peer(&bed->node->core, 2)->present = false;
+	paxos_core_peer(&bed->node->core, 2)->admitted = false;
 	bed->node->core.members &= ~paxos_node_bit(2);
 	KUNIT_EXPECT_EQ(test, receive(bed), PAXOS_REASON_NO_MEMBER);
 	KUNIT_EXPECT_EQ(test, bed->node->ob->n_out, 0);

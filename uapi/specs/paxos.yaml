@@ -1009,6 +1009,12 @@ attribute-sets:
         doc: >-
           Datagrams in 1,000 that were lost to and from the member in the last minute;
           absent unless this node has seen lasting loss.
+      -
+        name: outdated
+        type: flag
+        doc: >-
+          The member has reported a version before 0.8, so this node drops its datagrams
+          until it restarts.
   -
     name: entry
     name-prefix: paxos-a-entry-
@@ -1843,6 +1849,7 @@ operations:
             - no-journal
             - no-trains
             - loss
+            - outdated
       dump:
         request:
           attributes:

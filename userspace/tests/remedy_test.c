@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "health/check.h"
+#include "health/health.h"
 #include "peer/status.h"
 #include "tap.h"
 
@@ -85,6 +86,16 @@ static bool some_remedy_says(const char * const *words)
 		found |= says_any(kind, words);
 	}
 	return found;
+}
+
+static void outdated_voter_needs_an_upgrade_and_no_recovery(void)
+{
+	lose_quorum();
+	check(says(IS_VOTER_SILENT, "recover"));
+	h.outdated = N(3);
+	check(!says(IS_VOTER_SILENT, "recover"));
+	check(says(IS_OLD_RELEASE, "upgrade node 3 to release 0.8 or later"));
+	check(health_blames_member(kind_id(IS_OLD_RELEASE)));
 }
 
 static void group_that_works_may_remove_a_silent_voter(void)
@@ -226,6 +237,7 @@ static void only_a_fault_of_room_takes_a_voter_from_the_margin(void)
 
 int main(void)
 {
+	run(outdated_voter_needs_an_upgrade_and_no_recovery);
 	run(group_that_works_may_remove_a_silent_voter);
 	run(no_change_is_advised_that_cannot_take_effect);
 	run(recovery_comes_second_and_with_its_condition);

@@ -91,6 +91,7 @@ void paxos_change_add_peer(struct paxos_core *core, u8 node)
 	 */
 	peer->proved = core->nonce;
 	peer->present = true;
+	peer->admitted = true;
 	peer->role = core->membership.options.voters & paxos_node_bit(node) ? PAXOS_ROLE_VOTER :
 									      PAXOS_ROLE_LEARNER;
 	core->members |= paxos_node_bit(node);

@@ -20,6 +20,9 @@
 	 PAXOS_FEATURE_SUCCESSOR | PAXOS_FEATURE_PAIR | PAXOS_FEATURE_PING |	\
 	 PAXOS_FEATURE_REPAIR | PAXOS_FEATURE_POLL | PAXOS_FEATURE_PATH_COST)
 
+bool paxos_features_is_outdated(const struct paxos_peer *peer);
+bool paxos_features_refuses(struct paxos_core *core, const struct paxos_header *header,
+			    const struct paxos_msg *msg);
 void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
 			  bool same_boot, struct paxos_outbox *ob);
 enum paxos_reason paxos_features_receive(struct paxos_core *core, const struct paxos_header *header,

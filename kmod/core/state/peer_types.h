@@ -92,6 +92,8 @@ struct paxos_comparison {
 /**
  * struct paxos_peer - a configured member, as its latest HELLO describes it
  * @present: the member is configured
+ * @admitted: it is present, and has not reported a release that is too old. The check of each
+ *	datagram reads only this field.
  * @heard: this node has accepted at least one of the member's HELLOs as new, see below
  * @role: enum paxos_role
  * @state: enum paxos_state
@@ -163,6 +165,7 @@ struct paxos_comparison {
  */
 struct paxos_peer {
 	bool present;
+	bool admitted;
 	bool heard;
 	u8 role;
 	u8 state;

@@ -56,7 +56,8 @@
 	X(UNKNOWN, "unknown", "it asks for a value that this node lacks")		\
 	X(OUTBOX_FULL, "outbox-full", "the outbox has no room for an answer")		\
 	X(CLEAR, "clear", "it is not encrypted, but this node has \"encrypt\"")		\
-	X(NO_CIPHER, "no-cipher", "it is encrypted, but this kernel lacks the cipher")
+	X(NO_CIPHER, "no-cipher", "it is encrypted, but this kernel lacks the cipher")	\
+	X(RELEASE, "release", "its sender has reported a release before 0.8")
 
 enum paxos_reason {
 #define X(name, text, doc) PAXOS_REASON_##name,

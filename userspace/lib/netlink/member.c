@@ -44,6 +44,7 @@ void member_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosn
 	member->counts = tb[PAXOS_A_MEMBER_COUNTS];
 	member->twins = tb[PAXOS_A_MEMBER_TWINS];
 	member->lag = nl_u64(tb[PAXOS_A_MEMBER_LAG]);
+	nl->member_outdated = tb[PAXOS_A_MEMBER_OUTDATED];
 	nl->member_leaves = tb[PAXOS_A_MEMBER_LEAVES];
 	nl->member_has_journal = tb[PAXOS_A_MEMBER_SAVED];
 	nl->member_no_trains = tb[PAXOS_A_MEMBER_NO_TRAINS];

@@ -149,6 +149,7 @@ struct paxosnl {
 	uint64_t matching;
 	uint64_t differing;
 	char member_version[32];	/* of the member that was decoded last */
+	bool member_outdated;		/* that version is too old, so the member is refused */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
 	struct paxosnl_member_status member_status;	/* of that member */
 	bool member_has_journal;	/* its last HELLO says so */

@@ -181,6 +181,12 @@ static struct row *view_add(struct view *v, uint32_t i, const struct paxosnl_add
 	return &v->o.row[i];
 }
 
+static void row_set_module(struct row *r, struct paxosnl *nl)
+{
+	snprintf(r->module, sizeof(r->module), "%s", paxosnl_member_version(nl) ? : "");
+	make_printable(r->module, sizeof(r->module));
+}
+
 static int view_member_cb(const struct paxosnl_member *m, void *view)
 {
 	struct view *v = view;
@@ -197,6 +203,11 @@ static int view_member_cb(const struct paxosnl_member *m, void *view)
 	/* After a recovery, a dead host counts as a stranger, too. */
 	if (m->stranger && !member_is_silent(m))
 		r->error = -ESTALE;
+	/* Such a member is silent, and health says why. */
+	if (v->q->st.nl->member_outdated) {
+		row_set_module(r, v->q->st.nl);
+		return 0;
+	}
 	if (member_is_silent(m) || m->stranger)
 		return 0;
 	/* A host that has failed just before the command is not yet silent for the kernel. */
@@ -208,8 +219,7 @@ static int view_member_cb(const struct paxosnl_member *m, void *view)
 		v->unconfirmed |= nodes_only(m->node);
 		return 0;
 	}
-	snprintf(r->module, sizeof(r->module), "%s", paxosnl_member_version(v->q->st.nl) ? : "");
-	make_printable(r->module, sizeof(r->module));
+	row_set_module(r, v->q->st.nl);
 	paxosnl_member_status(v->q->st.nl, &status);
 	if (r->round_trip == NOT_KNOWN && status.has_round_trip)
 		r->round_trip = status.round_trip;

@@ -118,7 +118,8 @@ void others_add_status(struct others *o, uint32_t node, const struct status *s)
 		"no-leader", "leader-lost", "majority-lost", NULL
 	};
 	static const char * const blames[] = {
-		"voter-silent", "voter-disk", "voter-no-vote", "voter-behind", "other-key", NULL
+		"voter-silent", "voter-disk", "voter-no-vote", "voter-behind", "other-key",
+		"old-release", NULL
 	};
 	static const char * const other_log[] = { "log-diverged", "stranger", NULL };
 	/* A loser that still runs would name the winner's side. */

@@ -21,6 +21,7 @@ enum finding_kind {
 	IS_FEW_VOTERS, IS_LINK_DOWN, IS_NO_ROUTE, IS_CONNTRACK_FULL, IS_SEND_DROPPED, IS_ELECTIONS,
 	IS_LEADER_FAR, IS_BROKEN_OFFLOAD, IS_PATH_LOSS, IS_QUEUE_DROPS, IS_DISK_FAILS,
 	IS_DISK_NOT_KNOWN, IS_DIVERGED, IS_EQUIVOCATION, IS_NOT_ENCRYPTED, IS_NOT_MIGRATED,
+	IS_OLD_RELEASE,
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
@@ -108,6 +109,7 @@ struct sends {
  * @members: likewise, the members that are not leaving
  * @voters: those of them that vote
  * @silent: those that are silent
+ * @outdated: those that are refused for their release
  * @unreached: those that a fault of this host's network cuts off
  * @sends: the counters before the first look
  * @ballot: the leader's ballot, 0 = none
@@ -140,6 +142,7 @@ struct health {
 	uint64_t members;
 	uint64_t voters;
 	uint64_t silent;
+	uint64_t outdated;
 	uint64_t unreached;
 	struct sends sends;
 	uint64_t ballot;

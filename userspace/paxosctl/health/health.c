@@ -436,7 +436,7 @@ bool health_blames_member(const char *id)
 {
 	static const enum finding_kind kinds[] = {
 		IS_VOTER_SILENT, IS_VOTER_DISK, IS_VOTER_NO_VOTE, IS_VOTER_BEHIND, IS_STRANGER,
-		IS_OTHER_KEY, IS_ENCRYPT_DIFFERS, IS_TCP_CLOSED, IS_TRIM_WAITS,
+		IS_OTHER_KEY, IS_ENCRYPT_DIFFERS, IS_TCP_CLOSED, IS_TRIM_WAITS, IS_OLD_RELEASE,
 	};
 	size_t i;
 

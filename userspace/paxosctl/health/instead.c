@@ -82,7 +82,7 @@ static bool has_faulty_voter(const struct health *h)
 {
 	return has_fault(h, IS_VOTER_SILENT) || has_fault(h, IS_OTHER_KEY) ||
 	       has_fault(h, IS_VOTER_DISK) || has_fault(h, IS_VOTER_NO_VOTE) ||
-	       has_fault(h, IS_VOTER_BEHIND);
+	       has_fault(h, IS_VOTER_BEHIND) || h->outdated & h->voters;
 }
 
 static bool allows_changes(const struct health *h, const struct margin_facts *facts)

@@ -90,6 +90,14 @@ static int check_member_cb(const struct paxosnl_member *member, void *data)
 	h->members |= 1ull << (node - 1);
 	h->voters |= (uint64_t)votes << (node - 1);
 	h->silent |= (uint64_t)silent << (node - 1);
+	/* The node drops its datagrams, so all else that is known of the member is out of date. */
+	if (h->st.nl->member_outdated) {
+		h->outdated |= nodes_only(node);
+		found_fault(h, IS_OLD_RELEASE, node,
+			    "refused, because its release %s is too old: node",
+			    paxosnl_member_version(h->st.nl));
+		return 0;
+	}
 	/* A replayed HELLO can look like a second host with the member's id. */
 	if (member->twins)
 		found_warning(h, IS_TWINS, 0, "two hosts use the id of node %u: stop one of them",
@@ -134,6 +142,7 @@ void check_members(struct health *h)
 	h->members = 0;
 	h->voters = 0;
 	h->silent = 0;
+	h->outdated = 0;
 	w->census.nl = h->st.nl;
 	w->census.name = h->name;
 	if (group_filling(g) && !h->disk_hangs && store_needs_answers(&h->st))

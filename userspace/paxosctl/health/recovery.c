@@ -56,8 +56,8 @@ bool recovery_is_last_resort(const struct health *h)
 	/* These have remedies of their own, and a fault of this host's network is a partition. */
 	if (has_fault(h, IS_MAJORITY_LOST) || has_fault(h, IS_DIVERGED) || h->unreached)
 		return false;
-	/* A voter that has another key is up. */
-	worst.lost |= ~worst.up & ~h->st.group.key_missing;
+	/* A voter that has another key, or a release that is too old, is up. */
+	worst.lost |= ~worst.up & ~h->st.group.key_missing & ~h->outdated;
 	r = margin_recovery(&worst);
 	return knows_voters(h) && r.lost && r.node;
 }

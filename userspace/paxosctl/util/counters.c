@@ -31,6 +31,7 @@ static const struct known_counter {
 	{ "drop-leap", COUNTER_FAULT },
 	{ "drop-no-cipher", COUNTER_FAULT },
 	{ "drop-no-memory", COUNTER_FAULT, true },
+	{ "drop-release", COUNTER_FAULT },
 	{ "drop-self", COUNTER_FAULT },
 	{ "drop-tag", COUNTER_FAULT, true },
 	{ "send-no-memory", COUNTER_FAULT, true },
