@@ -20,6 +20,7 @@
 #include "replica/fragment.h"
 #include "replica/plausible.h"
 #include "replica/rekey.h"
+#include "replica/supply.h"
 #include "types/ballot.h"
 
 /* Drop a removed node if it sends no HELLO for this long, even if it is unaware of its removal. */
@@ -106,6 +107,7 @@ void paxos_change_add_peer(struct paxos_core *core, u8 node)
  */
 void paxos_change_drop_peer(struct paxos_core *core, u8 node)
 {
+	paxos_supply_forget(core, node);
 	memset(paxos_core_peer(core, node), 0, sizeof(struct paxos_peer));
 	core->members &= ~paxos_node_bit(node);
 	core->encrypting &= core->members;

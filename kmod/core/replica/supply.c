@@ -218,7 +218,7 @@ enum paxos_reason paxos_supply_receive(struct paxos_core *core, u8 from,
 	return PAXOS_REASON_OK;
 }
 
-/* P41: a member that may have restarted gets no more of what it has pulled before. */
+/* P41: a member that is deleted or may have restarted gets no more of what it has pulled. */
 void paxos_supply_forget(struct paxos_core *core, u8 node)
 {
 	struct paxos_supplies *all = &core->supplies;
