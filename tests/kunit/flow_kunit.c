@@ -822,6 +822,25 @@ static void lost_submit_shrinks_the_window(struct kunit *test)
 	KUNIT_EXPECT_LT(test, f->cc.window, before);
 }
 
+/* A leader that keeps no values after a gap only says which number it expects. */
+static void answer_that_asks_to_go_back_shrinks_the_window(struct kunit *test)
+{
+	struct cluster *c = new_led_group(test);
+	struct paxos_core *core = cluster_core(c, 2);
+	struct paxos_msg answer = { .type = PAXOS_WIRE_SUBMIT, .submit.answer = true };
+	u32 before;
+
+	c->losing = BIT_ULL(PAXOS_WIRE_SUBMIT);
+	submit_at(c, 2, 1, 10);
+	cluster_settle(c);
+	before = flow_to(core, 1)->cc.window;
+	answer.submit.ballot = core->submissions.ballot;
+	answer.submit.number = core->submissions.oldest->number;
+	KUNIT_EXPECT_EQ(test, cluster_receive(c->node[1], 1, &answer), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, cluster_outs(c->node[1], PAXOS_WIRE_SUBMIT), 1);
+	KUNIT_EXPECT_LT(test, flow_to(core, 1)->cc.window, before);
+}
+
 /* Expect ACCEPTs with these flags from the last step of @node. */
 static void expect_accepts(struct cluster_node *node, bool kept, bool again)
 {
@@ -897,6 +916,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(learn_that_reports_a_loss_shrinks_the_window_of_the_source),
 	KUNIT_CASE(fetch_of_some_fragments_shrinks_the_window),
 	KUNIT_CASE(lost_submit_shrinks_the_window),
+	KUNIT_CASE(answer_that_asks_to_go_back_shrinks_the_window),
 	KUNIT_CASE(accept_of_a_later_step_asks_for_a_check),
 	KUNIT_CASE(repeated_accept_asks_for_a_check),
 	{}

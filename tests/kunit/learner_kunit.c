@@ -403,6 +403,27 @@ static void decided_range_in_an_accept_is_applied(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, is_open(node, 2));
 }
 
+/* P38 */
+static void decided_range_makes_room_for_the_values_of_its_accept(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_value *v = cluster_value(node, 1, 50);
+	u64 ballot = paxos_ballot_make(4, 2, true);
+	struct paxos_entry entry;
+	u8 bytes[50];
+	struct paxos_msg msg = {
+		.type = PAXOS_WIRE_ACCEPT,
+		.n_entries = 1,
+		.entry = &entry,
+		.accept = { ballot, { ballot, 1, 1 } },
+	};
+
+	receive_accept(test, node, ballot, 1, v);
+	cluster_entry(&entry, CLUSTER_WINDOW + 1, v, bytes);
+	KUNIT_EXPECT_EQ(test, cluster_receive(node, 2, &msg), PAXOS_REASON_OK);
+	KUNIT_EXPECT_EQ(test, cluster_outs(node, PAXOS_WIRE_ACCEPTED), 1);
+}
+
 /* The window limits the work that one DECIDED can cause. */
 static void decided_is_applied_only_within_the_window(struct kunit *test)
 {
@@ -555,6 +576,7 @@ static struct kunit_case learner_cases[] = {
 			 mismatches_gen_params),
 	KUNIT_CASE(decided_range_tells_each_ballot_that_awaits_it_once),
 	KUNIT_CASE(decided_range_in_an_accept_is_applied),
+	KUNIT_CASE(decided_range_makes_room_for_the_values_of_its_accept),
 	KUNIT_CASE(decided_is_applied_only_within_the_window),
 	KUNIT_CASE(second_chosen_value_is_refused_with_an_alarm),
 	KUNIT_CASE(learnt_value_does_not_change_the_vote),

@@ -2,6 +2,7 @@
 /* P40: datagrams that overtake others cause no repair, and lost ones still do. */
 
 #include "cluster.h"
+#include "core/replica/catchup_serve.h"
 
 #define MS	1000000
 
@@ -35,6 +36,66 @@ static void submit(struct cluster *c, u8 at, u32 n, u32 length)
 		value[i]->id.sequence = 1000 * at + before + i;
 	}
 	KUNIT_ASSERT_EQ(c->test, cluster_submit(c, at, CLUSTER_OWNER + 1, value, n), 0);
+}
+
+/*
+ * Send the leader's open instances as release 0.8 does until it has its members' features: ACCEPTs
+ * that only name long values, each followed by FRAGMENTs. P41
+ */
+static void send_plain_accepts(struct cluster *c)
+{
+	struct cluster_node *node = c->node[0];
+	struct paxos_core *core = &node->core;
+	const u64 ballot = core->grant.ballot, to = paxos_core_others(core);
+	u64 s;
+
+	for (s = core->log.prefix + 1; s < core->grant.next; s++) {
+		struct paxos_value *value = paxos_log_find(&core->log, s)->vval;
+		struct paxos_out *out;
+
+		paxos_outbox_release(node->ob);
+		out = paxos_outbox_message(node->ob, PAXOS_WIRE_ACCEPT, to);
+		out->msg.accept.ballot = ballot;
+		paxos_outbox_append(node->ob, out, s, ballot, value, false);
+		paxos_transfer_fragments(core, s, ballot, value, to, node->ob);
+		cluster_send_outbox(c, node);
+	}
+}
+
+/* The same for the submissions of a follower: SUBMITs without KEEP, and FRAGMENTs. */
+static void send_plain_submits(struct cluster *c, struct cluster_node *node)
+{
+	const struct paxos_submissions *all = &node->core.submissions;
+	const u64 to = paxos_node_bit(1);
+	const struct paxos_submission *s;
+
+	/* The leader holds early FRAGMENTs only once it has had a SUBMIT in this form. */
+	cluster_core(c, 1)->intake[node->core.config.node - 1].keeps = false;
+	for (s = all->first_unacked; s; s = s->younger) {
+		struct paxos_out *out;
+
+		paxos_outbox_release(node->ob);
+		out = paxos_outbox_message(node->ob, PAXOS_WIRE_SUBMIT, to);
+		out->msg.submit.ballot = all->ballot;
+		out->msg.submit.number = s->number;
+		out->msg.submit.base = all->first_unacked->number;
+		paxos_outbox_append(node->ob, out, 0, 0, s->value, false);
+		if (s->value->length > PAXOS_INLINE_MAX)
+			paxos_transfer_fragments(&node->core, 0, all->ballot, s->value, to,
+						 node->ob);
+		cluster_send_outbox(c, node);
+	}
+}
+
+static void submit_plainly(struct cluster *c, u8 at, u32 n, u32 length)
+{
+	c->losing = BIT_ULL(PAXOS_WIRE_ACCEPT) | BIT_ULL(PAXOS_WIRE_SUBMIT);
+	submit(c, at, n, length);
+	c->losing = 0;
+	if (at == 1)
+		send_plain_accepts(c);
+	else
+		send_plain_submits(c, c->node[at - 1]);
 }
 
 /* Node 1 leads. With @reorders, the paths from and to it have shuffled datagrams. */
@@ -71,7 +132,8 @@ static struct cluster *new_group(struct kunit *test, bool reorders)
 }
 
 /* Submit values while all datagrams are shuffled, and expect neither a repair nor a wait. */
-static void expect_no_repair(struct kunit *test, u8 at, u32 n, u32 length)
+static void expect_no_repair(struct kunit *test, void (*send)(struct cluster *, u8, u32, u32),
+			     u8 at, u32 n, u32 length)
 {
 	struct cluster *c = new_group(test, true);
 	const u64 prefix = cluster_core(c, 1)->log.prefix + n;
@@ -79,7 +141,7 @@ static void expect_no_repair(struct kunit *test, u8 at, u32 n, u32 length)
 	u8 id;
 
 	c->shuffle = true;
-	submit(c, at, n, length);
+	send(c, at, n, length);
 	cluster_settle(c);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->log.prefix, prefix);
 	KUNIT_EXPECT_EQ(test, cluster_core(c, 1)->grant.streams.gaps, 0);
@@ -95,17 +157,28 @@ static void expect_no_repair(struct kunit *test, u8 at, u32 n, u32 length)
 
 static void shuffled_parts_need_no_repair(struct kunit *test)
 {
-	expect_no_repair(test, 1, 8, 5000);
+	expect_no_repair(test, submit, 1, 8, 5000);
 }
 
 static void shuffled_short_submissions_need_no_repair(struct kunit *test)
 {
-	expect_no_repair(test, 2, 24, 1000);
+	expect_no_repair(test, submit, 2, 24, 1000);
 }
 
 static void shuffled_long_submissions_need_no_repair(struct kunit *test)
 {
-	expect_no_repair(test, 2, 8, 5000);
+	expect_no_repair(test, submit, 2, 8, 5000);
+}
+
+static void shuffled_fragments_need_no_repair(struct kunit *test)
+{
+	expect_no_repair(test, submit_plainly, 1, 8, 5000);
+}
+
+static void shuffled_submissions_without_keep_need_no_repair(struct kunit *test)
+{
+	expect_no_repair(test, submit_plainly, 2, 24, 1000);
+	expect_no_repair(test, submit_plainly, 2, 6, 5000);
 }
 
 /* Returns the ms until node 2 asks for a lost part. */
@@ -250,6 +323,8 @@ static struct kunit_case order_cases[] = {
 	KUNIT_CASE(shuffled_parts_need_no_repair),
 	KUNIT_CASE(shuffled_short_submissions_need_no_repair),
 	KUNIT_CASE(shuffled_long_submissions_need_no_repair),
+	KUNIT_CASE(shuffled_fragments_need_no_repair),
+	KUNIT_CASE(shuffled_submissions_without_keep_need_no_repair),
 	KUNIT_CASE(loss_on_an_ordered_path_is_repaired_at_once),
 	KUNIT_CASE(loss_on_a_reordering_path_is_repaired_after_the_window),
 	KUNIT_CASE(window_follows_the_reordering),

@@ -142,11 +142,12 @@ static void restart_without_memory(struct cluster *c, u8 id)
 
 /*
  * A full window must not slow the group down. An ACCEPT announces decided instances, which makes
- * room in the voter's window. The values in the same ACCEPT can already use this room.
+ * room in the voter's window. The values in the same ACCEPT can already use this room. Of
+ * five voters, none can decide earlier by counting a pair.
  */
 static void full_window_is_as_fast(struct kunit *test)
 {
-	struct cluster *c = new_group(test, 3, CLUSTER_WINDOW - 1);
+	struct cluster *c = new_group(test, 5, CLUSTER_WINDOW - 1);
 	const struct paxos_log *log = &cluster_core(c, 1)->log;
 	u64 before, nearly;
 
