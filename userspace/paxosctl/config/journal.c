@@ -334,10 +334,7 @@ static int journal_make(struct journal *j, uint64_t size, bool force)
 		     "another path, or add \"force\" to destroy its content");
 		return EXIT_REFUSED;
 	}
-	if (mount_skips_flushes(j->fd))
-		return fail("a power cut could destroy votes in \"%s\", because its file system has the option \"nobarrier\": remount it with \"barrier\"",
-			    j->path);
-	if (secret_protect(j->fd, j->path))
+	if (mount_check_flushes(j->fd, j->path) || secret_protect(j->fd, j->path))
 		return EXIT_USAGE;
 	error = journal_format(j, size / BLOCK);
 	progress_end();

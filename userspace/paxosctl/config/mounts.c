@@ -20,6 +20,7 @@
 #include "util/library.h"
 
 #define RESOLVE_STEPS	64
+#define LIBMOUNT	"libmount.so.1"
 #define MNT(name)	LIBRARY_FUNCTION(libmount, mnt_##name)
 
 /* Like realpath(), but the end of the path, or of a link in it, may be missing. */
@@ -270,20 +271,33 @@ void mount_warn_of_name(struct ctl *ctl, const char *path)
 		     path);
 }
 
+static int refuse_place(const char *path, const char *why)
+{
+	return fail("invalid journal \"%s\": %s; choose a place such as /var/lib/paxos or /srv, or a device in /dev/disk/by-id",
+		    path, why);
+}
+
+/* Refuse a place for a journal that is read-only for the unit. */
+int mount_check_writable(const char *path)
+{
+	char real[PATH_MAX];
+
+	resolve(path, real, RESOLVE_STEPS);
+	if (is_protected(real))
+		return refuse_place(path, "the unit paxosd cannot write there");
+	return EXIT_DONE;
+}
+
 /* Refuse a place for a new journal that the unit could not use after a boot, or warn of it. */
 int mount_check_lasting(struct ctl *ctl, const char *path)
 {
 	char real[PATH_MAX], point[PATH_MAX];
-	const char *why = NULL;
 
+	if (mount_check_writable(path))
+		return EXIT_USAGE;
 	resolve(path, real, RESOLVE_STEPS);
-	if (is_protected(real))
-		why = "the unit paxosd cannot write there";
-	else if (is_temporary(path, real))
-		why = "that path may be gone after a boot";
-	if (why)
-		return fail("invalid journal \"%s\": %s; choose a place such as /var/lib/paxos or /srv, or a device in /dev/disk/by-id",
-			    path, why);
+	if (is_temporary(path, real))
+		return refuse_place(path, "that path may be gone after a boot");
 	if (!is_below(real, "/dev") && mount_find(real, point) && strcmp(point, "/") &&
 	    !boot_mounts(point))
 		note(ctl, "warning: \"%s\" is not mounted at boot, so the group would not start then: add it to /etc/fstab",
@@ -291,36 +305,28 @@ int mount_check_lasting(struct ctl *ctl, const char *path)
 	return EXIT_DONE;
 }
 
-/* Is the file system of the mount @id known to have @option? */
-static bool mount_id_has_option(uint64_t id, const char *option)
+/* Is the file system of @fd known to have @option? */
+static bool mount_has_option(void *libmount, int fd, const char *option)
 {
-	void *libmount = library_load("libmount.so.1");
 	struct libmnt_table *table;
 	struct libmnt_iter *iter;
 	struct libmnt_fs *fs;
 	const char *options;
+	struct statx file;
 	bool found = false;
 
-	if (!libmount)
+	if (statx(fd, "", AT_EMPTY_PATH, STATX_MNT_ID, &file) || !(file.stx_mask & STATX_MNT_ID))
 		return false;
 	table = MNT(new_table_from_file)("/proc/self/mountinfo");
 	iter = MNT(new_iter)(MNT_ITER_FORWARD);
 	while (table && iter && !MNT(table_next_fs)(table, iter, &fs)) {
 		options = MNT(fs_get_fs_options)(fs);
-		if (options && (uint64_t)MNT(fs_get_id)(fs) == id)
+		if (options && (uint64_t)MNT(fs_get_id)(fs) == file.stx_mnt_id)
 			found = !MNT(optstr_get_option)(options, option, NULL, NULL);
 	}
 	MNT(free_iter)(iter);
 	MNT(unref_table)(table);
 	return found;
-}
-
-static bool mount_has_option(int fd, const char *option)
-{
-	struct statx file;
-
-	return !statx(fd, "", AT_EMPTY_PATH, STATX_MNT_ID, &file) &&
-	       file.stx_mask & STATX_MNT_ID && mount_id_has_option(file.stx_mnt_id, option);
 }
 
 /*
@@ -330,11 +336,23 @@ static bool mount_has_option(int fd, const char *option)
 bool mount_refuses_writes(int fd)
 {
 	struct statvfs mount;
+	void *libmount;
 
-	return !fstatvfs(fd, &mount) && mount.f_flag & ST_RDONLY && mount_has_option(fd, "ro");
+	if (fstatvfs(fd, &mount) || !(mount.f_flag & ST_RDONLY))
+		return false;
+	libmount = library_load(LIBMOUNT);
+	return libmount && mount_has_option(libmount, fd, "ro");
 }
 
-bool mount_skips_flushes(int fd)
+/* Refuse a new journal, the file @fd at @path, on a file system that skips flushes. */
+int mount_check_flushes(int fd, const char *path)
 {
-	return mount_has_option(fd, "nobarrier");
+	void *libmount = library_load(LIBMOUNT);
+
+	if (!libmount)
+		return EXIT_USAGE;
+	if (mount_has_option(libmount, fd, "nobarrier"))
+		return fail("a power cut could destroy votes in \"%s\", because its file system has the option \"nobarrier\": remount it with \"barrier\"",
+			    path);
+	return EXIT_DONE;
 }
