@@ -124,10 +124,11 @@ static int refuse_file_changes(scmp_filter_ctx filter)
 /* systemd would do anything for uid 0. */
 static int refuse_unix_sockets(scmp_filter_ctx filter)
 {
+	const uint32_t arch = seccomp_arch_native();
 	int rc = seccomp_rule_add(filter, REFUSE, SCMP_SYS(socketpair), 0);
 
-	/* On s390x, libc uses socketcall(), in which a filter cannot tell the families apart. */
-	if (!rc && seccomp_arch_native() != SCMP_ARCH_S390X)
+	/* On s390x and i386, libc uses socketcall(), which hides the family from a filter. */
+	if (!rc && arch != SCMP_ARCH_S390X && arch != SCMP_ARCH_X86)
 		rc = seccomp_rule_add(filter, REFUSE, SCMP_SYS(socket), 1,
 				      CONFINE_INT_IS(0, AF_UNIX));
 	return rc;
