@@ -80,7 +80,8 @@ static int store_group(struct ctl *ctl, struct stored *s)
 {
 	int lock, rc;
 
-	if (*s->spec.journal && mount_check_lasting(ctl, s->spec.journal))
+	if (*s->spec.journal && !stored_exists(s->spec.name) &&
+	    mount_check_writable(s->spec.journal))
 		return EXIT_USAGE;
 	lock = stored_lock(s->spec.name);
 	rc = lock < 0 ? EXIT_USAGE : store_locked(ctl, s);
@@ -147,11 +148,14 @@ static int find_options(struct ctl *ctl, const char *template, const char *objec
 	return EXIT_DONE;
 }
 
+/* Without a stored group, the file is left from an earlier migration, and may be outdated. */
 static int store_options(const char *name, const struct group_options *o)
 {
 	const int lock = stored_lock(name);
 	int rc = lock < 0 ? EXIT_USAGE : EXIT_DONE;
 
+	if (!rc && !stored_exists(name))
+		rc = stored_unlink(name, STORED_OPTIONS);
 	if (!rc && !stored_has(name, STORED_OPTIONS))
 		rc = group_options_write(name, o);
 	stored_unlock(lock);
@@ -258,6 +262,9 @@ static int migrate_units(struct ctl *ctl, const char *name)
 			    name);
 	note(ctl, "paxosd replaces the units of group \"%s\"%s", name,
 	     o.no_election ? "; as before, this node does not lead it" : "");
+	if (stored_has(name, STORED_OPTIONS) && service_is_outdated())
+		note(ctl, "warning: the running service of 0.8 ignores the options of \"%s\" until \"paxosctl module reload\"",
+		     name);
 	if (*unit_property(GROUP_UNIT, name, "RequiredBy", said))
 		note(ctl, "warning: replace paxos@%s by paxosd in these units, or they will not start: %s",
 		     name, said);
@@ -272,18 +279,29 @@ static int stop_unit(const char *template, const char *name)
 	return unit_runs(template, name) ? unit_command("stop", unit) : EXIT_DONE;
 }
 
+/* The operator may have a copy of paxos@. It would stop the node whenever it stops or fails. */
+static int mask_copy(struct ctl *ctl, const char *name)
+{
+	char unit[NAME_MAX + 1], state[SAID_MAX];
+
+	if (strcmp(unit_property(GROUP_UNIT, name, "LoadState", state), "loaded"))
+		return EXIT_DONE;
+	snprintf(unit, sizeof(unit), GROUP_UNIT "@%s.service", name);
+	if (unit_command("mask", unit))
+		return fail("%s would stop the node: delete its file, run \"systemctl daemon-reload\", and repeat \"paxosctl service migrate\"",
+			    unit);
+	note(ctl, "%s is masked, because it still has a unit file", unit);
+	return EXIT_DONE;
+}
+
 /*
  * systemd does not restart the process of a unit whose file is gone, and closes no journal at a
- * shutdown. So start the service, and then stop the units. A unit paxos@ that still has a file
- * would stop its node.
+ * shutdown. So start the service, and then stop the units.
  */
 static int hand_over(struct ctl *ctl, const char *name)
 {
-	char state[SAID_MAX];
-
-	if (unit_runs(GROUP_UNIT, name) &&
-	    strcmp(unit_property(GROUP_UNIT, name, "LoadState", state), "not-found")) {
-		note(ctl, "paxos@%s still has a unit file, and keeps running: delete the file, run \"systemctl daemon-reload\", and repeat \"paxosctl service migrate\"",
+	if (!service_is_enabled() && !service_pid()) {
+		note(ctl, "the units of group \"%s\" keep running, because paxosd is disabled: run \"systemctl enable paxosd\", and repeat \"paxosctl service migrate\"",
 		     name);
 		return EXIT_DONE;
 	}
@@ -296,10 +314,22 @@ static void add_name(const char *name, void *names)
 	json_object_set_new(names, name, json_true());
 }
 
-static bool any_unit_runs(const char *name)
+/* A paxos@ that waits for its next attempt counts too, for example if the disk is late. */
+static bool any_unit_is_active(const char *name)
 {
-	return unit_runs(GROUP_UNIT, name) || unit_runs(LEADER_UNIT, name) ||
+	char state[SAID_MAX];
+
+	return strstr(unit_property(GROUP_UNIT, name, "SubState", state), "auto-restart") ||
+	       unit_runs(GROUP_UNIT, name) || unit_runs(LEADER_UNIT, name) ||
 	       unit_runs(SNAPSHOT_UNIT, name);
+}
+
+static int retire_units(struct ctl *ctl, const char *name)
+{
+	const bool is_active = any_unit_is_active(name);
+	const int rc = mask_copy(ctl, name);
+
+	return rc || !is_active ? rc : hand_over(ctl, name);
 }
 
 /* Add the groups that have a file of paxos@. A run that was killed may have left their units. */
@@ -347,8 +377,8 @@ static int migrate_host(struct ctl *ctl)
 		if (!stored)
 			note(ctl, "no boot starts a group \"%s\": to change that, run \"paxosctl service migrate FILE\" or \"paxosctl service add %s\"",
 			     name, name);
-		if ((stored || json_object_get(migrated, name)) && any_unit_runs(name))
-			rc = hand_over(ctl, name) ? : rc;
+		if (stored || json_object_get(migrated, name))
+			rc = retire_units(ctl, name) ? : rc;
 	}
 	return rc;
 }

@@ -124,7 +124,8 @@ static int service_del(struct ctl *ctl, int argc, char **argv)
 	if (lock < 0)
 		return EXIT_USAGE;
 	rc = allowed_forget(ctl, name) ? : stored_set_aside(name, STORED_OLD_KEY) ? :
-	     stored_unlink(name, STORED_FORMER) ? : stored_unlink(name, STORED_CONF);
+	     stored_unlink(name, STORED_FORMER) ? : stored_unlink(name, STORED_CONF) ? :
+	     stored_unlink(name, STORED_OPTIONS);
 	stored_unlock(lock);
 	if (!rc && stored_has(name, STORED_KEY))
 		note(ctl, "the key stays in \"%s\"", stored_path(name, STORED_KEY, path));
