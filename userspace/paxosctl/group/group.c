@@ -237,10 +237,7 @@ static int group_begin_forcible(struct ctl *ctl, int argc, char **argv, const ch
 	return ctl_begin(ctl, argc, argv, name, args, ARRAY_SIZE(args));
 }
 
-/*
- * Delete a group only if it has a journal, because a volatile group would lose its state. systemd
- * runs this command when it stops the unit.
- */
+/* Delete a group only if it has a journal, because a volatile group would lose its state. */
 static int group_stop(struct ctl *ctl, int argc, char **argv)
 {
 	struct paxosnl_group group;

@@ -27,7 +27,7 @@ static void found_condition(struct health *h, struct condition *c)
 		h->finding[h->count - 1].remedy = printable(c->says.remedy);
 }
 
-/* After a boot, the group may work before the server has reached it. One of 0.3 never reports. */
+/* After a boot, the group may work before the server has reached it. */
 static bool kv_is_expected(const struct health *h)
 {
 	return h->stored && kv_unit_state(h->name) == UNIT_RUNS;
