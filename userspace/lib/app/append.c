@@ -145,7 +145,7 @@ enum paxosnl_status paxosnl_log_append(struct paxosnl_log *log, const char *topi
 				       struct paxosnl_receipt *receipt)
 {
 	const enum paxosnl_status status = log_make_room(log);
-	struct log_wait wait;
+	struct log_wait wait UNINITIALIZED;
 
 	log_wait_init(&wait);
 	return log_finish(log, status ? : paxosnl_log_submit(log, topic, value, length, log_wait_cb,

@@ -103,7 +103,7 @@ void log_step_barriers(struct paxosnl_log *log)
 {
 	struct log_barrier **link = &log->barriers, *b;
 	struct paxosnl_receipt receipt;
-	struct failure refusal;
+	struct failure refusal UNINITIALIZED;
 
 	while ((b = *link)) {
 		if (!log_barrier_result(log, b, &receipt, &refusal)) {
@@ -174,7 +174,7 @@ enum paxosnl_status paxosnl_log_barrier(struct paxosnl_log *log, paxosnl_done_cb
 
 enum paxosnl_status paxosnl_log_sync(struct paxosnl_log *log)
 {
-	struct log_wait wait;
+	struct log_wait wait UNINITIALIZED;
 
 	log_wait_init(&wait);
 	return log_finish(log, log_may_wait(log) ? : paxosnl_log_barrier(log, log_wait_cb, &wait),

@@ -221,7 +221,7 @@ enum paxosnl_status paxosnl_log_execute(struct paxosnl_log *log, const char *top
 					const void *value, size_t length, void *request,
 					struct paxosnl_receipt *receipt)
 {
-	struct log_wait wait;
+	struct log_wait wait UNINITIALIZED;
 	const struct command c = { .request = request, .done = log_wait_cb, .data = &wait };
 
 	log_wait_init(&wait);

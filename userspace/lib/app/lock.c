@@ -282,7 +282,7 @@ static void lock_follow_claim(struct paxosnl_lock *lock, const struct claim *c)
 
 static void lock_check_time(struct paxosnl_lock *lock)
 {
-	char why[sizeof(lock->failure.why) + 32];
+	char why[sizeof(lock->failure.why) + 32] UNINITIALIZED;
 
 	if (lock_is_live(lock) && owner_is_lost(&lock->log->owner))
 		lock_end(lock, EBADFD, OWNER_LOST);

@@ -315,7 +315,7 @@ static int log_turn_at_once(struct paxosnl_log *log, struct writer *w, uint64_t 
 {
 	struct paxos_channel_turn t = { .writer = -1 };
 	const bool was_due = w && w->due;
-	struct writer_call call;
+	struct writer_call call UNINITIALIZED;
 	bool outdated;
 	int rc;
 

@@ -478,7 +478,7 @@ static bool writer_fill(struct writer *w, struct writer_call *call, struct paxos
 static bool writer_enter(struct writer *w, bool drained)
 {
 	struct paxos_channel_enter e;
-	struct writer_call call;
+	struct writer_call call UNINITIALIZED;
 	bool called = false;
 
 	for (; w->channel; called = true) {

@@ -15,6 +15,16 @@
 
 #define ARRAY_SIZE(array)	(sizeof(array) / sizeof((array)[0]))
 
+/*
+ * A hardened build clears all local variables. This exempts a large one that is written before it
+ * is read, in a function that runs for each value.
+ */
+#if __has_attribute(uninitialized)
+#define UNINITIALIZED	__attribute__((uninitialized))
+#else
+#define UNINITIALIZED
+#endif
+
 /* Longest request: a value, and the attributes beside it. */
 #define NL_REQUEST_MAX	(PAXOS_VALUE_MAX + 4096)
 
