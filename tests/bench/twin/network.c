@@ -13,7 +13,7 @@
 #define OUT	64
 
 struct buffer {
-	u8 bytes[PAXOS_WIRE_MAX];
+	u8 bytes[PAXOS_WIRE_LONG];
 };
 
 static struct buffer in[IN];
@@ -26,6 +26,7 @@ static struct sockaddr_in address[PAXOS_NODE_MAX + 1];
 
 void network_open(struct twin *twin)
 {
+	const int no_fragments = IP_PMTUDISC_DO;
 	int size = 1 << 22;
 	u8 id;
 
@@ -39,6 +40,8 @@ void network_open(struct twin *twin)
 		die("socket");
 	setsockopt(twin->udp, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size));
 	setsockopt(twin->udp, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof(size));
+	/* A probe that is too long for the link must be lost, as it is in the module. */
+	setsockopt(twin->udp, IPPROTO_IP, IP_MTU_DISCOVER, &no_fragments, sizeof(no_fragments));
 	if (bind(twin->udp, (struct sockaddr *)&address[twin->id], sizeof(address[0])))
 		die("bind");
 }
