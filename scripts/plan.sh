@@ -14,6 +14,7 @@ declare -A run_seconds	# of each PART:WORD
 declare -A cost		# of each part that is in the plan, in seconds
 declare -A selected	# T=... for a part of which only some runs are in the plan
 declare -A is_taken	# for each item that is in the plan
+taken=()		# the same items, the most important first
 wanted=()		# the items, whether they fit or not
 sum=0			# the seconds of the plan
 
@@ -150,6 +151,7 @@ take() {
 	[ -n "${cost[$name]:-}" ] || need=$((need + $(seconds_of "$name")))
 	((sum + need <= $2)) || return 0
 	is_taken[$1]=y
+	taken+=("$1")
 	sum=$((sum + need))
 	cost[$name]=$((${cost[$name]:-0} + need))
 	[ "$1" = "$name" ] || selected[$name]+="${selected[$name]:+ }${1#*:}"
@@ -179,12 +181,9 @@ choose_items() {
 	done
 }
 
+# Order the parts by their least important items, so that an overrun drops only such items.
 chosen_parts() {
-	local name
-
-	for name in "${part_names[@]}"; do
-		[ -z "${cost[$name]:-}" ] || echo "${cost[$name]} $name"
-	done | cheapest_first
+	printf '%s\n' "${taken[@]%%:*}" | tac | awk 'NF && !seen[$0]++' | tac
 }
 
 # has_passed PART: the record has it with the present inputs
