@@ -534,6 +534,16 @@ static void old_all_ready_of_a_failed_voter_does_not_count(struct kunit *test)
 	}
 }
 
+static void switch_is_not_due_while_a_member_owes_an_answer(struct kunit *test)
+{
+	struct cluster *c = upgraded_group(test, ALL);
+	struct paxos_core *core = cluster_core(c, 1);
+
+	KUNIT_ASSERT_TRUE(test, survey(c, 1).due);
+	core->peer[1].features.nonce = ++core->features_nonce;
+	KUNIT_EXPECT_FALSE(test, survey(c, 1).due);
+}
+
 /* Node 3 is a learner without the cipher, which only voter 1 knows. */
 static void switch_waits_for_a_learner_that_one_voter_does_not_know(struct kunit *test)
 {
@@ -663,6 +673,7 @@ static struct kunit_case cipher_cases[] = {
 	KUNIT_CASE(switch_waits_for_the_cipher),
 	KUNIT_CASE(report_of_a_member_that_has_just_failed_does_not_count),
 	KUNIT_CASE(old_all_ready_of_a_failed_voter_does_not_count),
+	KUNIT_CASE(switch_is_not_due_while_a_member_owes_an_answer),
 	KUNIT_CASE(switch_waits_for_a_learner_that_one_voter_does_not_know),
 	KUNIT_CASE(opt_out_of_one_node_stops_the_switch),
 	KUNIT_CASE(opt_out_after_the_switch_is_a_difference),
