@@ -176,6 +176,18 @@ static void overtaken_probe_is_lost_only_when_it_is_overdue(struct kunit *test)
 	}
 }
 
+static void probe_is_not_lost_to_one_of_the_same_burst(struct kunit *test)
+{
+	struct cluster_node *node = new_far_sender(test);
+	struct paxos_flow *f = flow_to(&node->core, 2);
+	const u32 before = f->cc.window;
+
+	f->probes.mark[1].at_us = f->probes.mark[0].at_us + 100;
+	node->core.now = f->probes.mark[0].at + 10;
+	paxos_flow_answered(&node->core, 2, PAXOS_WIRE_HELLO, node->core.nonce);
+	KUNIT_EXPECT_GE(test, f->cc.window, before);
+}
+
 static void one_early_probe_does_not_lower_the_base(struct kunit *test)
 {
 	struct cluster_node *node = new_far_sender(test);
@@ -885,6 +897,7 @@ static struct kunit_case flow_cases[] = {
 	KUNIT_CASE(loss_after_growth_shrinks_the_window_again),
 	KUNIT_CASE(lost_probe_shrinks_the_window),
 	KUNIT_CASE(overtaken_probe_is_lost_only_when_it_is_overdue),
+	KUNIT_CASE(probe_is_not_lost_to_one_of_the_same_burst),
 	KUNIT_CASE(one_early_probe_does_not_lower_the_base),
 	KUNIT_CASE(delay_shrinks_the_window),
 	KUNIT_CASE(longer_route_becomes_the_base),

@@ -16,6 +16,9 @@
 #include "loss.h"
 #include "path.h"
 
+/* Probes that leave within this time belong to one burst. */
+#define BURST_US	500
+
 /* After a pause of this length, the window shrinks to PAXOS_FLOW_RESTING. */
 #define IDLE_MS		1000
 
@@ -328,6 +331,18 @@ static bool skips_probe(const struct paxos_core *core, const struct paxos_peer *
 	       is_overdue(core, peer, oldest);
 }
 
+/*
+ * On a path with a delay, jitter may swap the probes of one burst, and the member then answers only
+ * the later one. This node cannot see that the path reorders, so it allows for that, unless a queue
+ * explains the loss.
+ */
+static bool may_overtake(const struct paxos_flow *f, const struct paxos_mark *m)
+{
+	const bool queues = paxos_rtt_ms(&f->rtt) > f->rtt.min + 1U;
+
+	return f->rtt.min && !queues && m->at_us - (m - 1)->at_us < BURST_US;
+}
+
 /* A queue that has dropped the probe before @m has dropped values, too. */
 static bool follows_loss(const struct paxos_core *core, const struct paxos_peer *peer,
 			 const struct paxos_mark *m)
@@ -335,7 +350,8 @@ static bool follows_loss(const struct paxos_core *core, const struct paxos_peer 
 	const struct paxos_mark *before = m - 1;
 
 	return before->type == m->type && (int)(before->sent - peer->flow.acked) > 0 &&
-	       !before->outdated && is_overdue(core, peer, before);
+	       !before->outdated && is_overdue(core, peer, before) &&
+	       !may_overtake(&peer->flow, m);
 }
 
 /*
