@@ -377,6 +377,23 @@ static void long_gap_is_not_requested_from_the_leader(struct kunit *test)
 }
 
 /* The node sends no LEARN to the deleted member. It asks another member instead. */
+static void stream_begins_again_when_the_source_notices_a_restart(struct kunit *test)
+{
+	struct paxos_msg question = { .type = PAXOS_WIRE_FEATURES, .features.nonce = 7 };
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	u32 stream;
+
+	receive_hello(node, 2, 10, 0);
+	expect_learn(node, 2, 1, 10);
+	stream = learn(node, 0)->msg.learn.stream;
+	cluster_receive(node, 3, &question);
+	KUNIT_EXPECT_EQ(test, n_learns(node), 0);
+	cluster_receive(node, 2, &question);
+	expect_learn(node, 2, 1, 10);
+	KUNIT_EXPECT_NE(test, learn(node, 0)->msg.learn.stream, stream);
+	KUNIT_EXPECT_FALSE(test, learn(node, 0)->msg.learn.lost);
+}
+
 static void deleted_member_is_not_asked(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
@@ -462,6 +479,7 @@ static struct kunit_case catchup_cases[] = {
 	KUNIT_CASE(silent_member_is_replaced_by_another),
 	KUNIT_CASE(member_that_answered_in_part_is_asked_again),
 	KUNIT_CASE(long_gap_is_not_requested_from_the_leader),
+	KUNIT_CASE(stream_begins_again_when_the_source_notices_a_restart),
 	KUNIT_CASE(deleted_member_is_not_asked),
 	KUNIT_CASE(member_that_trimmed_is_asked_if_no_other_has_the_instances),
 	KUNIT_CASE(instances_trimmed_at_one_member_are_requested_from_another),

@@ -336,6 +336,16 @@ static void extend_stream(struct paxos_core *core, struct paxos_outbox *ob)
 	p->asked_at = core->now;
 }
 
+/*
+ * A member asks for this node's features when it finds that this node has restarted. It has then
+ * forgotten the stream, so begin another. A timeout would report a loss, and end its slow start.
+ */
+void paxos_pull_forgotten(struct paxos_core *core, u8 node)
+{
+	if (core->catchup.pull.source == node)
+		core->catchup.pull.stream = 0;
+}
+
 /* Does this VALUES belong to the stream that this node pulls? */
 bool paxos_pull_is_current(const struct paxos_core *core, u8 from, const struct paxos_msg *msg)
 {

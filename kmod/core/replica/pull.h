@@ -5,6 +5,7 @@
 
 #include "state/state.h"
 
+void paxos_pull_forgotten(struct paxos_core *core, u8 node);
 bool paxos_pull_is_current(const struct paxos_core *core, u8 from, const struct paxos_msg *msg);
 void paxos_pull_received(struct paxos_core *core, u8 from, const struct paxos_msg *msg, u16 taken,
 			 struct paxos_outbox *ob);
