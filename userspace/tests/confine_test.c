@@ -62,6 +62,12 @@ static bool in_child(int *status)
 	return true;
 }
 
+/* Before _exit(), AddressSanitizer makes a call, whose unused fifth argument may still be MARK. */
+static void end_child(void)
+{
+	syscall(SYS_exit_group, 0ul, 0ul, 0ul, 0ul, 0ul);
+}
+
 static int try_call(long call, unsigned long first, unsigned long second, unsigned long third)
 {
 	return syscall(call, first, second, third, 0ul, (unsigned long)MARK) == -1 ? errno : 0;
@@ -73,7 +79,7 @@ static int error_of(long call, unsigned long first, unsigned long second, unsign
 
 	if (in_child(&status)) {
 		*errors = try_call(call, first, second, third);
-		_exit(0);
+		end_child();
 	}
 	check(!status);
 	return *errors;
@@ -97,7 +103,7 @@ static void check_each_call(int (*expected)(int call))
 		for (int call = 0; call < CALLS; call++)
 			if (is_filtered(call))
 				errors[call] = try_call(call, 0, 0, 0);
-		_exit(0);
+		end_child();
 	}
 	check(!status);
 	for (int call = 0; call < CALLS; call++) {
@@ -161,7 +167,7 @@ static void check_other_abis(int expected)
 				     : "a"(20), "D"(MARK)
 				     : "r8", "r9", "r10", "r11", "memory");
 		*errors = -result;
-		_exit(0);
+		end_child();
 	}
 	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGSEGV)
 		puts("# this kernel has no calls of i386");
