@@ -265,7 +265,8 @@ static bool is_none(const uint8_t identity[PAXOS_ID_BYTES])
 /*
  * Record a change of the membership, unless the history has it already. So the history gets each
  * change from the first node that learns of it, and checker_voter compares the other nodes with the
- * history. Fail if the change is decided before the previous change is in force (P23).
+ * history. Fail if the change is decided before the previous change is in force (P23), unless
+ * the two may belong to different logs.
  */
 static void record_change(struct sim *sim, struct group *group, const struct paxos_membership *m)
 {
@@ -275,7 +276,7 @@ static void record_change(struct sim *sim, struct group *group, const struct pax
 		c = c->before;
 	if (!m->version || c)
 		return;
-	if (group->change &&
+	if (group->change && !sim_is_unsafe(sim) &&
 	    m->version < group->change->membership.version + group->first.options.alpha)
 		sim_fail(sim, "voter: instance %llu changes the membership before %llu is in force",
 			 (unsigned long long)m->version,
