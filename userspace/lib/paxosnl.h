@@ -793,7 +793,7 @@ struct paxosnl_scrub {
  * about four times a second. From the first call on, "paxosctl group scrub" waits for its result.
  * Explain a bad result with paxosnl_log_report() before you pass it here.
  *
- * A call costs little, and waits neither for the service nor for a disk. While the group is
+ * A call costs little. Only the first one may wait, as for paxosnl_log_report(). While the group is
  * stopped, the plan stays as it was.
  *
  * Return: PAXOSNL_OK or PAXOSNL_FAILED.

@@ -333,17 +333,33 @@ static void report_read_plan(struct paxosnl_log *log)
 	known->request = plan.request ? : known->request;
 }
 
+/* Show at once that the application scrubs, or "group scrub" would say that it does not. */
+static void report_introduce_scrub(struct paxosnl_log *log)
+{
+	log->report_at = 0;
+	if (log->busy)
+		return;
+	report_step(log);
+	report_await_verdict(log->report);
+	report_send_scrub(log->report);
+}
+
 enum paxosnl_status paxosnl_log_scrub(struct paxosnl_log *log, struct paxosnl_scrub *scrub)
 {
+	bool is_first;
+
 	if (scrub->size < sizeof(*scrub))
 		return log_fail(log, EINVAL, "invalid size: expected sizeof(struct paxosnl_scrub)");
 	if (scrub->result > PAXOSNL_SCRUB_SKIPPED)
 		return log_fail(log, EINVAL, "invalid result: expected enum paxosnl_scrub_result");
 	if (report_open_vitals(log))
 		return PAXOSNL_FAILED;
+	is_first = log->report->condition.scrub.telling == SCRUB_UNTOLD;
 	log->report->condition.scrub = (struct condition_scrub){
 		SCRUB_TOLD, { scrub->result, scrub->served, scrub->done, scrub->total },
 	};
+	if (is_first)
+		report_introduce_scrub(log);
 	report_read_plan(log);
 	scrub->interval = log->report->plan.interval;
 	scrub->request = log->report->plan.request;
