@@ -52,6 +52,7 @@ static bool in_child(int *status)
 {
 	const pid_t child = fork();
 
+	*status = -1;
 	check(child >= 0);
 	if (child) {
 		check(waitpid(child, status, 0) == child);
