@@ -379,7 +379,7 @@ static void add_json_error(struct call *c)
 
 void call_end(struct call *c, enum code outcome, const char *format, ...)
 {
-	char text[512] UNINITIALIZED;
+	char text[512];
 	va_list args;
 
 	if (c->ended)

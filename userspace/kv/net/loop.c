@@ -25,7 +25,7 @@ void loop_watch(struct source *s, uint32_t events)
 
 void loop_turn(int timeout)
 {
-	struct epoll_event events[64] UNINITIALIZED;
+	struct epoll_event events[64];
 	const int n = epoll_wait(loop_fd(), events, ARRAY_SIZE(events), timeout);
 	int i;
 

@@ -14,13 +14,6 @@
 #define __printf(text, first)	__attribute__((format(printf, text, first)))
 #define __noreturn		__attribute__((noreturn))
 
-/* For a large local variable on a hot path, which a hardened build would otherwise clear. */
-#if __has_attribute(uninitialized)
-#define UNINITIALIZED	__attribute__((uninitialized))
-#else
-#define UNINITIALIZED
-#endif
-
 #define KIB	((size_t)1024)
 #define MIB	(1024 * KIB)
 #define SECOND	1000000ULL	/* in the unit of clock_now() */

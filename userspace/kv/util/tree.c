@@ -79,8 +79,7 @@ struct node *tree_ceiling(const struct tree *t, const void *key)
 
 void tree_insert(struct tree *t, const void *key, struct node *node)
 {
-	struct node **path[HEIGHT_MAX] UNINITIALIZED;
-	struct node **link = &t->root, *n;
+	struct node **path[HEIGHT_MAX], **link = &t->root, *n;
 	size_t depth = 0;
 	int before;
 

@@ -435,7 +435,7 @@ static int watch_read(struct paxosnl *nl, const char *name, uint64_t from, uint6
 	const struct paxos_channel_entry *first;
 	struct paxos_channel_read r;
 	struct paxosnl_entry entry;
-	struct paxosnl_group g UNINITIALIZED;
+	struct paxosnl_group g;
 	int rc;
 
 	if (!w)
