@@ -191,7 +191,7 @@ static const struct {
 	[IS_STATE_ALONE] = { "state-alone" },
 	[IS_NO_COPY] = { "no-copy", "start the application on this host" },
 	[IS_FEW_COPIES] = { "few-copies",
-		"run the application and the service of this release on each voter, and allow TCP"
+		"run the application and the service on each voter, and allow TCP"
 	},
 	[IS_SAVES_MUCH] = { "saves-much" },
 	[IS_LOG_SHORT] = { "log-short" },
