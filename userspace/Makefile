@@ -251,7 +251,7 @@ check: all
 	@$(MAKE) --no-print-directory -f $(here)Makefile SANITIZE=1 tests
 	@$(here)tests/run $(build)-sanitize
 
-# Those of these tests that run the programs of earlier releases, without sanitizers.
+# Those of these tests that run the programs of the last release, without sanitizers.
 .PHONY: promises
 promises: all
 	@CASE=release $(here)tests/run $(build) abi sandbox

@@ -61,8 +61,8 @@ int paxos_nl_refuse(struct netlink_ext_ack *extack, int error, const struct nlat
  * paxos_nl_missing - refuse a request that lacks an attribute
  * @extack: set to the reason; may be NULL
  * @attr: number of the missing attribute
- * @text: the reason, a constant string; the string must name the attribute, because old tools
- *	ignore the number in @attr
+ * @text: the reason, a constant string; the string must name the attribute, because programs show
+ *	it rather than the number in @attr
  *
  * Return: -EINVAL.
  */

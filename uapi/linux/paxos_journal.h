@@ -100,7 +100,7 @@ struct paxos_journal_slot {
 #define PAXOS_JOURNAL_LIVE	1	/* all initial voters have adopted the identity */
 #define PAXOS_JOURNAL_OLD	2	/* the journal is an old copy: the node must not vote */
 #define PAXOS_JOURNAL_REMOVED	4	/* the group has removed the node */
-/* Releases before 0.8 ignore the following flags, and do not set them in their own batches. */
+/* A batch that a release before 0.8 has written lacks the following flags. */
 #define PAXOS_JOURNAL_SETTLED	8	/* no batch up to this one has a slot above the prefix */
 #define PAXOS_JOURNAL_DIVERGED	16	/* a member has had another log */
 #define PAXOS_JOURNAL_EQUIVOCATED 32	/* a member has proposed two values at one ballot */

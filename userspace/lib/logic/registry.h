@@ -5,7 +5,7 @@
 
 #include "claim.h"
 
-/* These are lock entries, which a release without a registry ignores as invalid. */
+/* These are lock entries, whose verbs follow those of the claims. */
 enum registry_verb {
 	REGISTRY_ADD = CLAIM_EXPIRE + 1,
 	REGISTRY_RETIRE,

@@ -7,7 +7,7 @@
 
 #include "nl.h"
 
-#define STATUS_SIZE_MIN	12	/* of the first release of struct paxosnl_member_status */
+#define STATUS_SIZE_MIN	12	/* of the shortest struct paxosnl_member_status */
 
 struct member_dump {
 	paxosnl_member_cb cb;

@@ -23,7 +23,7 @@ struct wanted {
 	uint64_t last;
 };
 
-/* From release 0.5 on, the file goes on with the saves that have failed since it was made. */
+/* The file may go on with the saves that have failed since it was made. */
 struct unsaved {
 	struct wanted wanted;
 	uint64_t count;

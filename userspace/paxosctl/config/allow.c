@@ -163,7 +163,7 @@ int allowed_read(const char *name, struct allowed *a)
 				 "correct the file or delete it");
 }
 
-/* This has a file of its own, because an earlier service refuses a new word in the other. */
+/* This permission is stored as a file of its own. */
 bool allowed_transfer(const char *name)
 {
 	char path[PATH_MAX];

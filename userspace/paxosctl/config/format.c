@@ -267,7 +267,7 @@ void stored_print(FILE *file, const struct stored *s)
 
 /*
  * Prints a group file. If @s is the configuration of a node, that is a member. The key comes last,
- * because each release refuses a file that lacks a digit of it.
+ * because a reader refuses a file that lacks a digit of it.
  */
 int stored_print_shared(FILE *file, const struct stored *s)
 {

@@ -73,7 +73,7 @@ static const struct {
 	[OBSTACLE_LOG_SHORT] = { "log-short", "the log is too short" },
 };
 
-/* Only the helper of this release's service tells its phase. */
+/* Only a helper that the service runs tells its phase. */
 void print_rebuild(const struct health *h)
 {
 	const struct rebuild_status *s = &h->facts.rebuild;

@@ -49,7 +49,7 @@ struct rebuild_view {
 	bool saves_here;	/* the newest file comes from an application of this node */
 	bool locked;		/* an application has locked the directory for a save */
 	bool works;		/* an application with durable positions is saving or loading */
-	uint64_t progress_at;	/* when that last got further, 0 = its library does not tell */
+	uint64_t progress_at;	/* when that last got further, 0 = not told */
 	uint64_t lacks_room;	/* bytes that the disk lacks for the rest of the offered snapshot */
 	uint64_t child_steps;	/* rises while the child gets further */
 	uint64_t received;	/* bytes that the child has got from the source */
