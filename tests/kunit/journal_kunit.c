@@ -1414,7 +1414,7 @@ static u64 write_two(struct bed *b)
 	return block;
 }
 
-/* A release that skips nothing can read the journal. */
+/* A start reads the journal without skipping anything. */
 static void expect_whole(struct bed *b)
 {
 	KUNIT_ASSERT_EQ(b->test, crash(b), 0);

@@ -23,7 +23,7 @@ $(programs): %: %.o $(library)
 $(O)/enter: $(O)/enter.o
 	gcc -static -o $@ $^
 
-# LD_LIBRARY_PATH gives this one the library of an earlier release.
+# LD_LIBRARY_PATH gives this one the library of the last release.
 $(O)/flushing-shared: $(O)/flushing.o
 	gcc -o $@ $^ $(top)/build/userspace/libpaxosnl.so.0
 

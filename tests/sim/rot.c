@@ -2,7 +2,7 @@
 /*
  * P32a, P32b: disks go bad while their nodes run. Blocks rot or become unreadable, and writes hit
  * the wrong blocks. No quorum is spared. The scrub must find no damage on a good disk, and after
- * the faults it must leave each journal so that a release that skips no batch can read it.
+ * the faults it must leave each journal so that a start need not skip any batch.
  */
 #include <stdlib.h>
 

@@ -89,7 +89,6 @@ def main(names, prefixes):
         tuple('test_' + prefix for prefix in prefixes or ['']))]
     for number, name in enumerate(tests, 1):
         state.mkdir(0o700)
-        # The package of an earlier release has no class Sandbox.
         with subprocess.Popen(
                 'paxosctl sandbox nodes 5 trim manual -- sh -c'.split()
                 + ['echo "$PAXOS_SANDBOX"; read end'], text=True, stdin=subprocess.PIPE,

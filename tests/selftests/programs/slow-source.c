@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * For LD_PRELOAD: a helper takes over 13 s to make a snapshot, as with a log of many GiB. It
- * computes now and then, unless SILENT is set. It then sends no sign of life, like release 0.2.
+ * computes now and then, unless SILENT is set. It then sends no sign of life.
  */
 #include <stdlib.h>
 #include <sys/mman.h>
