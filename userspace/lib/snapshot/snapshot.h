@@ -178,7 +178,7 @@ struct store {
 	struct paxosnl *nl;
 	const char *name;
 	struct paxosnl_group group;
-	char dir[PATH_MAX - 32];
+	char dir[PATH_MAX - 64];
 };
 
 const char *store_root(void);
