@@ -78,8 +78,8 @@ hardening := $(if $(call supported,-Wno-error=hardened),-fhardened -Wno-hardened
 		-fcf-protection -ftrivial-auto-var-init=zero) \
 	$(firstword $(call supported,-D_FORTIFY_SOURCE=3 -D_FORTIFY_SOURCE=2)))
 # gnu2x is C23, under the name that GCC before 14 knows too. Hardening would hide bugs from the
-# sanitizers.
-flags_with = -std=gnu2x $(zero_unions) $(if $(SANITIZE),,$(hardening)) -D_GNU_SOURCE $(1) \
+# sanitizers. It binds all symbols at the start, so calls need not pass the PLT.
+flags_with = -std=gnu2x $(zero_unions) $(if $(SANITIZE),,$(hardening) -fno-plt) -D_GNU_SOURCE $(1) \
 	 $(CPPFLAGS) $(CFLAGS) \
 	 $(if $(SANITIZE),$(sanitizers)) -MMD -MP \
 	 -I$(here)lib -I$(top)/uapi
@@ -119,10 +119,11 @@ internal := $(build)/obj/internal.a
 .PHONY: all
 all: $(shared) $(build)/libpaxosnl.so $(static) $(build)/paxosctl
 
+# Without semantic interposition, the compiler may inline a function that other files call too.
 $(build)/obj/lib/%.o: $(here)lib/%.c $(top)/VERSION $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) $(lib_cflags) -DPAXOS_VERSION='"$(VERSION)"' -fPIC \
-		-fno-lto -c -o $@ $<
+		-fno-semantic-interposition -fno-lto -c -o $@ $<
 
 $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)

@@ -196,8 +196,10 @@ static void log_begin_step(struct paxosnl_log *log)
 /* Do the work that follows from the results and the news. */
 static void log_end_step(struct paxosnl_log *log)
 {
-	if (nl_now() >= log->look_at) {
-		log->look_at = log->follows ? nl_now() + 1000 * READER_LOOK : UINT64_MAX;
+	const uint64_t now = nl_now();
+
+	if (now >= log->look_at) {
+		log->look_at = log->follows ? now + 1000 * READER_LOOK : UINT64_MAX;
 		if (log->reader && log_step_application(log))
 			log->look_at = 0;
 		if (log->watches && log_step_view(log))
@@ -211,7 +213,7 @@ static void log_end_step(struct paxosnl_log *log)
 		log_step_barriers(log);
 	if (log->errands)
 		errands_step(log);
-	if (log->report && nl_now() >= log->report_at)
+	if (log->report && now >= log->report_at)
 		report_step(log);
 	if (log->reader && (log->reader->saver || log->reader->flushed.reporter))
 		log->look_at = MIN(log->look_at, nl_now() + SAVER_LOOK);

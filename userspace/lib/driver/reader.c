@@ -613,21 +613,19 @@ int reader_end_save(struct reader *r)
  * could replace a missing file with the snapshot of a member. But the members may have no suitable
  * snapshot, so the reader does not wait for the helper.
  */
-static void reader_check_file(struct reader *r)
+static void reader_check_file(struct reader *r, uint64_t now)
 {
-	if (!reader_saves(r) || nl_now() - r->checked_at < 1000 * READER_LOOK)
+	if (!reader_saves(r) || now - r->checked_at < 1000 * READER_LOOK)
 		return;
-	r->checked_at = nl_now();
+	r->checked_at = now;
 	r->unsaved = 0;
 	if (store_is_empty(&r->st))
 		r->saved = 0;
 }
 
 /* A member with a smaller log and no application needs a snapshot before one is due here. */
-static bool reader_is_asked(struct reader *r)
+static bool reader_is_asked(struct reader *r, uint64_t now)
 {
-	const uint64_t now = nl_now();
-
 	if (now - r->listened_at < READER_LISTEN)
 		return false;
 	r->listened_at = now;
@@ -635,9 +633,9 @@ static bool reader_is_asked(struct reader *r)
 }
 
 /* A service with durable positions saves only on demand. */
-static bool reader_is_demanded(struct reader *r)
+static bool reader_is_demanded(struct reader *r, uint64_t now)
 {
-	if (!reader_is_asked(r))
+	if (!reader_is_asked(r, now))
 		return false;
 	r->saved = store_saved(&r->st);
 	return reader_instance(r) > r->saved;
@@ -648,21 +646,21 @@ static bool reader_is_demanded(struct reader *r)
  * that the node has an application. Until then, the helper might make snapshots that lack the
  * application's state.
  */
-static bool reader_is_due(struct reader *r)
+static bool reader_is_due(struct reader *r, uint64_t now)
 {
 	const uint64_t instance = reader_instance(r);
 	const struct paxosnl_group *g = &r->st.group;
 
 	if (!reader_saves(r) || r->unsaved || r->saver || r->unadmitted || instance > g->prefix ||
-	    (r->save_at && nl_now() < r->save_at))
+	    now < r->save_at)
 		return false;
 	if (r->flushed.quarantine)
 		return false;
 	if (reader_is_durable(r) && !r->flushed.withdrawn)
-		return reader_is_demanded(r);
+		return reader_is_demanded(r, now);
 	if (r->flushed.withdrawn && r->saved < g->trim)
 		return instance >= g->trim;
-	return instance > r->saved && (!r->saved || reader_is_asked(r) ||
+	return instance > r->saved && (!r->saved || reader_is_asked(r, now) ||
 				       reader_fills(r, r->saved, instance, SNAPSHOT_DUE));
 }
 
@@ -694,8 +692,10 @@ static int reader_learn_roster(struct reader *r)
 /* Save the state or store its position, if that is due. */
 static int reader_keep_state(struct reader *r)
 {
-	reader_check_file(r);
-	if (reader_is_due(r) && reader_save(r) && r->unsaved)
+	const uint64_t now = nl_now();
+
+	reader_check_file(r, now);
+	if (reader_is_due(r, now) && reader_save(r) && r->unsaved)
 		return r->unsaved;
 	return reader_is_durable(r) ? flushed_store(r) : 0;
 }
