@@ -172,8 +172,8 @@ uint64_t env_room(MDB_txn *txn, MDB_dbi dbi)
 }
 
 /* A damaged file may have any length there. */
-[[nodiscard]]
-static int put(const struct step *s, MDB_val *key, MDB_val *value, unsigned int flags)
+[[nodiscard]] static int put(const struct step *s, struct MDB_val *key, struct MDB_val *value,
+			     unsigned int flags)
 {
 	if (value->mv_size > 2 * RECORD_MAX)
 		return MDB_CORRUPTED;
