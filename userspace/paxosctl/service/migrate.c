@@ -56,7 +56,7 @@ static int store_locked(struct ctl *ctl, struct stored *s)
 {
 	const char *name = s->spec.name;
 	struct paxosnl_group running;
-	const bool runs = find_running(ctl, name, &running);
+	const bool runs = find_running(ctl, name, &running), existed = stored_exists(name);
 	int rc;
 
 	if (runs && !group_is_same_node(&running, &s->spec.group))
@@ -64,16 +64,20 @@ static int store_locked(struct ctl *ctl, struct stored *s)
 	s->founded = true;
 	s->membership = UINT64_MAX;
 	s->pending = UINT64_MAX;
-	if (stored_exists(name))
+	if (existed)
 		rc = check_stored(s);
 	else if (s->spec.group.key)
 		rc = stored_spare_key(name, s->spec.key.bytes) ? : stored_write(s);
 	else
 		rc = stored_write(s);
-	if (!rc && runs && stored_adopt(ctl, name))
+	if (rc)
+		return rc;
+	note(ctl, "group \"%s\" is stored%s", name,
+	     existed ? " already, so its file is ignored" : "");
+	if (runs && stored_adopt(ctl, name))
 		note(ctl, "warning: \"%s\" is stored as its file describes it, not as it runs",
 		     name);
-	return rc;
+	return EXIT_DONE;
 }
 
 static int store_group(struct ctl *ctl, struct stored *s)
@@ -103,26 +107,38 @@ static int store_file(struct ctl *ctl, const char *path)
 	return rc;
 }
 
+/* All options but -batch and -netns change only what the command prints. */
+static bool is_output_option(const char *word)
+{
+	return *word == '-' && !strchr("bn", word[strspn(word, "-")]);
+}
+
 /* Returns the number of words up to the first argument of "paxosctl OBJECT VERB", 0 = another. */
 static int skip_command(int argc, char **argv, const char *object, const char *verb)
 {
-	const bool matches = argc > 3 && !strcmp(basename(*argv), "paxosctl") &&
-			     !strcmp(argv[1], object) && !strcmp(argv[2], verb);
+	int at = 1;
 
-	return matches ? 4 : 0;
+	while (at < argc && is_output_option(argv[at]))
+		at++;
+	if (at + 3 > argc || strcmp(basename(*argv), "paxosctl") || strcmp(argv[at], object) ||
+	    strcmp(argv[at + 1], verb))
+		return 0;
+	return at + 3;
 }
 
 /* Get the file from which paxos@NAME added its groups. */
 static int find_file(struct ctl *ctl, const char *name, char path[PATH_MAX])
 {
 	char command[COMMAND_MAX], **argv = NULL;
-	int argc, rc = overrides_read(ctl, GROUP_UNIT, name, command);
+	int argc, skipped = 0, rc = overrides_read(ctl, GROUP_UNIT, name, command);
 
 	snprintf(path, PATH_MAX, "%s/%s.conf", stored_root(), name);
 	if (rc || !*command)
 		return rc;
-	if (!batch_split(command, &argv, &argc) && skip_command(argc, argv, "group", "sync"))
-		snprintf(path, PATH_MAX, "%s", argv[3]);
+	if (!batch_split(command, &argv, &argc))
+		skipped = skip_command(argc, argv, "group", "sync");
+	if (skipped)
+		snprintf(path, PATH_MAX, "%s", argv[skipped - 1]);
 	else
 		rc = fail("the ExecStart= of paxos@%s is not \"paxosctl group sync FILE\"", name);
 	free(argv);
@@ -240,15 +256,27 @@ static int store_unit(struct ctl *ctl, const char *name, const char *path)
 	return is_invalid && stored_exists(name) ? EXIT_DONE : store_file(ctl, path);
 }
 
+static bool has_election(const char *name)
+{
+	return starts_at_boot(LEADER_UNIT, name) || unit_runs(LEADER_UNIT, name) ||
+	       (overrides_pull_in(LEADER_UNIT, name) && !is_masked(LEADER_UNIT, name));
+}
+
+static void warn_of_dependents(struct ctl *ctl, const char *name)
+{
+	char said[SAID_MAX];
+
+	if (*unit_property(GROUP_UNIT, name, "RequiredBy", said))
+		note(ctl, "warning: replace paxos@%s by paxosd in these units, or they will not start: %s",
+		     name, said);
+}
+
 /* Without paxos@, no node starts. The service then only runs the processes if the group appears. */
 static int migrate_units(struct ctl *ctl, const char *name)
 {
 	const bool starts = starts_at_boot(GROUP_UNIT, name);
-	struct group_options o = {
-		.no_election = starts && !starts_at_boot(LEADER_UNIT, name) &&
-			       !unit_runs(LEADER_UNIT, name),
-	};
-	char path[PATH_MAX], said[SAID_MAX];
+	struct group_options o = { .no_election = starts && !has_election(name) };
+	char path[PATH_MAX];
 	int rc;
 
 	rc = find_file(ctl, name, path) ? : find_options(ctl, LEADER_UNIT, "leader", name, &o) ? :
@@ -260,14 +288,14 @@ static int migrate_units(struct ctl *ctl, const char *name)
 	if (rc)
 		return fail("group \"%s\" is not migrated, so the next boot may not start it: see admin/repair.rst#not-migrated",
 			    name);
-	note(ctl, "paxosd replaces the units of group \"%s\"%s", name,
-	     o.no_election ? "; as before, this node does not lead it" : "");
+	if (stored_exists(name))
+		note(ctl, "paxosd replaces the units of group \"%s\"%s", name,
+		     o.no_election ? "; as before, this node does not lead it" : "");
 	if (stored_has(name, STORED_OPTIONS) && service_is_outdated())
 		note(ctl, "warning: the running service of 0.8 ignores the options of \"%s\" until \"paxosctl module reload\"",
 		     name);
-	if (*unit_property(GROUP_UNIT, name, "RequiredBy", said))
-		note(ctl, "warning: replace paxos@%s by paxosd in these units, or they will not start: %s",
-		     name, said);
+	if (stored_exists(name))
+		warn_of_dependents(ctl, name);
 	return EXIT_DONE;
 }
 
@@ -348,6 +376,15 @@ static void add_files(json_t *names)
 	}
 }
 
+/* Only the operator knows whether a unit that pulls the group in runs at each boot. */
+static void warn_of_unstored(struct ctl *ctl, const char *name)
+{
+	note(ctl, "%sno boot starts a group \"%s\": to change that, run \"paxosctl service migrate %s/%s.conf\" or \"paxosctl service add %s\"",
+	     overrides_pull_in(GROUP_UNIT, name) ? "warning: your units depend on paxos@, but " : "",
+	     name, stored_root(), name, name);
+	warn_of_dependents(ctl, name);
+}
+
 /* All groups are stored before the service starts, and an error of one does not stop the others. */
 static int migrate_host(struct ctl *ctl)
 {
@@ -375,8 +412,7 @@ static int migrate_host(struct ctl *ctl)
 		if (unit_is_enabled(OLD_TEMPLATES, name))
 			continue;
 		if (!stored)
-			note(ctl, "no boot starts a group \"%s\": to change that, run \"paxosctl service migrate FILE\" or \"paxosctl service add %s\"",
-			     name, name);
+			warn_of_unstored(ctl, name);
 		if (stored || json_object_get(migrated, name))
 			rc = retire_units(ctl, name) ? : rc;
 	}

@@ -9,6 +9,7 @@
 
 [[nodiscard]] int overrides_read(struct ctl *ctl, const char *template, const char *name,
 				 char command[COMMAND_MAX]);
+bool overrides_pull_in(const char *template, const char *name);
 int service_migrate(struct ctl *ctl, int argc, char **argv);
 
 #endif /* PAXOSCTL_MIGRATE_H */

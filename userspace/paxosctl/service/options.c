@@ -27,7 +27,7 @@ int group_options_read(const char *name, struct group_options *o)
 	if (!stored_has(name, STORED_OPTIONS))
 		return EXIT_DONE;
 	return batch_each_stored(stored_path(name, STORED_OPTIONS, path), group_options_parse, o,
-				 "the file is invalid");
+				 "expected priority, no-placement, no-election, idle or share");
 }
 
 /* Writes no file if all options have their defaults. The caller holds the lock. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Reads what an operator has changed in a unit of release 0.8, with drop-ins or with a copy of its
- * file. systemd cannot tell, because it does not load the drop-ins of a unit whose file is gone.
+ * file, and whether other units pull it in. systemd cannot tell, because it does not load the
+ * drop-ins of a unit whose file is gone, and may not run during an installation.
  */
 #include <errno.h>
 #include <glob.h>
@@ -14,18 +15,22 @@
 
 /**
  * struct reader - the files of one unit
- * @name: the unit's instance
+ * @template: the unit's template
+ * @name: its instance
  * @path: the file that is being read
  * @variables: the unit's environment
  * @command: its last ExecStart=
  * @has_more: @path has a setting that the migration does not carry over
+ * @is_wanted: a file pulls the unit in
  */
 struct reader {
+	const char *template;
 	const char *name;
 	const char *path;
 	json_t *variables;
 	char command[COMMAND_MAX];
 	bool has_more;
+	bool is_wanted;
 };
 
 typedef int setting_fn(struct reader *r, const char *key, char *value);
@@ -160,6 +165,20 @@ static int take_setting(struct reader *r, const char *key, char *value)
 	return EXIT_DONE;
 }
 
+/* The name by which systemd orders the files of a unit. The unit file comes before its drop-ins. */
+static const char *rank_of(const char *path)
+{
+	return strstr(path, ".service.d/") ? basename(path) : "";
+}
+
+/* A file of the instance hides the template's file of the same rank, and is sorted before it. */
+static int compare_files(const void *a, const void *b)
+{
+	const char *x = *(char * const *)a, *y = *(char * const *)b;
+
+	return strcmp(rank_of(x), rank_of(y)) ? : (int)strlen(y) - (int)strlen(x);
+}
+
 /**
  * overrides_read - read the operator's files for the unit TEMPLATE@NAME
  * @ctl: the context
@@ -182,7 +201,11 @@ int overrides_read(struct ctl *ctl, const char *template, const char *name,
 		 template, name, template, name);
 	if (glob(pattern, GLOB_BRACE, NULL, &files) == GLOB_NOSPACE)
 		rc = fail("out of memory");
+	if (files.gl_pathc)
+		qsort(files.gl_pathv, files.gl_pathc, sizeof(*files.gl_pathv), compare_files);
 	for (size_t i = 0; !rc && i < files.gl_pathc; i++) {
+		if (r.path && !strcmp(rank_of(r.path), rank_of(files.gl_pathv[i])))
+			continue;
 		r.path = files.gl_pathv[i];
 		r.has_more = false;
 		rc = settings_each(&r, r.path, take_setting);
@@ -193,4 +216,32 @@ int overrides_read(struct ctl *ctl, const char *template, const char *name,
 	expand(&r, r.command, command);
 	json_decref(r.variables);
 	return rc;
+}
+
+static int take_dependency(struct reader *r, const char *key, char *value)
+{
+	char units[COMMAND_MAX], unit[NAME_MAX + 1];
+
+	if (strcmp(key, "Wants") && strcmp(key, "Requires") && strcmp(key, "BindsTo") &&
+	    strcmp(key, "Upholds"))
+		return EXIT_DONE;
+	expand(r, value, units);
+	snprintf(unit, sizeof(unit), "%s@%s.service", r->template, r->name);
+	r->is_wanted |= !!strstr(units, unit);
+	return EXIT_DONE;
+}
+
+/* May one of the operator's units start TEMPLATE@NAME? A "%i" in any of them may stand for NAME. */
+bool overrides_pull_in(const char *template, const char *name)
+{
+	glob_t files __attribute__((cleanup(globfree))) = { 0 };
+	struct reader r = { .template = template, .name = name };
+
+	glob(UNIT_DIR "/*.{service,target}{,.d/*.conf}", GLOB_BRACE, NULL, &files);
+	/* systemd ignores a file that it cannot read, such as a dangling link. */
+	fail_quietly(true);
+	for (size_t i = 0; i < files.gl_pathc; i++)
+		settings_each(&r, files.gl_pathv[i], take_dependency);
+	fail_quietly(false);
+	return r.is_wanted;
 }
