@@ -8,9 +8,11 @@ import pathlib
 import re
 import select
 import socket
+import struct
 import time
 
 import ktap
+from crowd import DATA, PREFIX, RESET, SETTINGS, Connection, fill
 from gateway import Gateway
 from ktap import wait_for
 from raw import PREFACE, connect, frame, frames, post, post_head
@@ -221,6 +223,51 @@ def server_that_stops_warns_its_clients_and_answers_their_calls():
         assert group[1].process.wait(60) == 0
 
 
+def reset_within_a_message_lets_only_reads_and_watches_repeat():
+    internal, refused = 2, 7
+    listing, put = {"request_range": PREFIX}, {"request_put": {"key": b"a"}}
+    deletions = PREFIX | {"start_revision": 1, "prev_kv": True, "filters": ["NOPUT"]}
+    calls = [("Range", PREFIX, refused), ("Txn", {"success": [listing]}, refused),
+             ("Txn", {"success": [put, listing]}, internal),
+             ("DeleteRange", PREFIX | {"prev_kv": True}, internal),
+             ("Watch", {"create_request": deletions}, internal)]
+    with Group(1) as group:
+        fill(group[1], 1000, 3000)
+        client = Connection(group[1].url)
+        with client.socket:
+            # With this window, no answer gets beyond its first message of keys.
+            client.socket.sendall(frame(SETTINGS, 0, 0, struct.pack(">HI", 4, 1000)))
+            incoming = frames(client.socket)
+            for method, fields, _ in calls:
+                client.call(method, fields)
+                assert any(kind == DATA and b"key/" in payload for kind, *_, payload in incoming)
+            group[1].stop()
+            codes = {stream: int.from_bytes(payload, "big")
+                     for kind, _, stream, payload in incoming if kind == RESET}
+        assert codes == {2 * n + 1: call[2] for n, call in enumerate(calls)}, codes
+
+
+def long_body_is_refused_at_its_header():
+    def first_line(path, length, rest=b"\r\n"):
+        with connect(group[1]) as connection:
+            connection.sendall(b"POST /v3/%s HTTP/1.1\r\nContent-Length: %d\r\n%s" %
+                               (path, length, rest))
+            return connection.recv(12)
+
+    limit, expect = 4 << 20, b"Expect: 100-continue\r\n\r\n"
+    with Group(1) as group:
+        for length in limit + 1, 10**12, 2**63 - 1:
+            assert first_line(b"kv/put", length) == b"HTTP/1.1 429"
+            assert first_line(b"kv/put", length, expect) == b"HTTP/1.1 429"
+        assert group[1].refusals() == {"long_request": 6}
+        assert first_line(b"kv/put", limit, expect) == b"HTTP/1.1 100"
+        assert first_line(b"watch", 10**12, b'\r\n{"create_request": {}}') == b"HTTP/1.1 200"
+        assert statuses(group[1], post(b"kv/put", bytes(limit + 1)), IDLE[0]) == [429, 200]
+        with connect(group[1]) as connection:
+            connection.sendall(b"POST /v3/kv/put HTTP/1.1\r\nContent-Length: 5000000\r\n" + expect)
+            assert b"Connection: close" in connection.makefile("rb").read()
+
+
 ktap.run([server_that_stops_warns_its_clients_and_answers_their_calls,
           http1_takes_each_form_of_a_request, urls_need_scheme_host_and_port,
           http1_refuses_a_bare_cr_outside_the_data, txn_may_have_4095_operations_in_all,
@@ -228,4 +275,5 @@ ktap.run([server_that_stops_warns_its_clients_and_answers_their_calls,
           server_without_its_group_sends_clients_away_and_keeps_their_watches,
           leaked_connections_yield_to_another_address, idle_connections_yield_to_their_own_address,
           probes_pass_the_limit_for_connections, refusals_are_counted_and_few_are_logged,
-          loop_has_a_short_slice_and_keeps_its_nice_value])
+          loop_has_a_short_slice_and_keeps_its_nice_value, long_body_is_refused_at_its_header,
+          reset_within_a_message_lets_only_reads_and_watches_repeat])

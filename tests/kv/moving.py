@@ -373,17 +373,17 @@ def failed_export_leaves_etcd_closed():
         refuses(*CLOSED, Rpc(etcd.url).call, "Range", **ALL)
 
 
-def reset_of_last_call(sent: bytes) -> bytes:
-    """Return RST_STREAM with ENHANCE_YOUR_CALM, for a client of HTTP/2 that has sent this."""
+def reset_of_last_call(sent: bytes, code: int) -> bytes:
+    """Return RST_STREAM with this code, for a client of HTTP/2 that has sent this."""
     at, stream = 24, b""
     while at < len(sent):
         stream = max(stream, sent[at + 5:at + 9])
         at += 9 + int.from_bytes(sent[at:at + 3], "big")
-    return b"\0\0\4\3\0" + stream + b"\0\0\0\x0b"
+    return b"\0\0\4\3\0" + stream + code.to_bytes(4, "big")
 
 
 @contextlib.contextmanager
-def before_first_key(etcd, action, resets=False):
+def before_first_key(etcd, action, reset_code=0):
     """Give a URL that leads to etcd. Run the action just before the value "marked" gets there."""
     def relay():
         sent = b""
@@ -394,8 +394,8 @@ def before_first_key(etcd, action, resets=False):
             while data := (ready := select.select([near, far], [], [])[0][0]).recv(65536):
                 if ready is near and b"marked" not in sent and b"marked" in (sent := sent + data):
                     action()
-                    if resets:
-                        near.sendall(reset_of_last_call(sent))
+                    if reset_code:
+                        near.sendall(reset_of_last_call(sent, reset_code))
                 (far if ready is near else near).sendall(data)
 
     with socket.create_server(("127.0.0.1", 0)) as listener:
@@ -450,15 +450,21 @@ def export_of_a_full_store_outlasts_its_leases() -> None:
         assert contents(Rpc(etcd.url)) == contents(store)
 
 
-def export_asks_again_for_a_page_that_the_store_gives_up() -> None:
+def export_meets_reset(code: int) -> None:
     with etcd_of() as etcd, Group(1) as group:
         for n in range(10):
             group[1].call("Put", key=b"marked%d" % n)
         reset = threading.Event()
-        with before_first_key(group[1], reset.set, resets=True) as url:
+        with before_first_key(group[1], reset.set, code) as url:
             said = tool(group[1], "--export", etcd.url, LOWER, "--endpoint", url)
             assert "exported 10 keys" in said
         assert reset.is_set()
+
+
+def export_asks_again_for_a_page_that_the_store_gives_up() -> None:
+    refused_stream, enhance_your_calm = 7, 11
+    export_meets_reset(refused_stream)
+    export_meets_reset(enhance_your_calm)
 
 
 def is_not_served(server: Server) -> None:

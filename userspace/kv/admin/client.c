@@ -90,8 +90,9 @@ static int on_close(nghttp2_session *h2, int32_t stream, uint32_t error, void *c
 
 	(void)h2;
 	(void)stream;
-	/* This is how paxos-kv gives up a long answer of which it has sent a part. */
-	c->too_long |= c->answer_max && error == NGHTTP2_ENHANCE_YOUR_CALM;
+	/* paxos-kv ends a read within its answer with these codes. A shorter answer may pass. */
+	c->too_long |= c->answer_max &&
+		       (error == NGHTTP2_ENHANCE_YOUR_CALM || error == NGHTTP2_REFUSED_STREAM);
 	c->ended = true;
 	return 0;
 }

@@ -201,6 +201,8 @@ void call_begin(struct call *c)
 	} else if (n_calls > CALLS_MAX || (c->is_stream && c->conn->streams > CALL_STREAMS_MAX)) {
 		refusal_note(n_calls > CALLS_MAX ? REFUSED_CALLS : REFUSED_STREAMS, c->conn, NULL);
 		call_fail(c, ERR_BUSY);
+	} else if (call_has_long_body(c)) {
+		call_refuse_body(c);
 	}
 }
 

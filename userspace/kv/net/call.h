@@ -14,6 +14,7 @@
 #define CALL_SHORT	(16 * KIB)	/* such a message never waits for longer ones */
 #define CALL_CHUNK_MAX	(8 * MIB)	/* a longer message may get several chunks of HTTP/1.1 */
 #define CALL_STREAMS_MAX 1024	/* of Watch and LeaseKeepAlive on one connection */
+#define JSON_MAX	(4 * MIB)	/* bytes of one request */
 #define FRAME_HEAD	5		/* gRPC: a flag for compression, and the length */
 #define TOKEN_LONGEST	512		/* more than any valid one */
 #define CHALLENGE	"Basic realm=\"paxos-kv\""
@@ -70,6 +71,7 @@ struct call {
 	bool is_stream;
 	bool takes_one;			/* only its answers are a stream */
 	bool lasts;			/* it is no stream, but may wait for ever */
+	bool is_repeatable;		/* its request certainly changes nothing */
 	bool needs_memory;		/* its next step may keep much: see call_keep() */
 	const struct method *method;
 	uint64_t barrier;		/* the last one that a request has needed, 0 = none */
@@ -136,6 +138,16 @@ const char *status_text(unsigned int status);
 
 /* For request.c. */
 void call_took_input(struct call *c);
+
+/* For call.c. */
+void call_refuse_body(struct call *c);
+
+/* Only a stream of requests may have a body of any length. */
+static inline bool call_has_long_body(const struct call *c)
+{
+	return c->body_length > JSON_MAX && c->encoding != AS_PAGE &&
+	       (!c->is_stream || c->takes_one);
+}
 
 /* For the server. After the end of a call, these do nothing. */
 void call_send(struct call *c, struct bytes message);

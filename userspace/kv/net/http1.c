@@ -88,9 +88,14 @@ static int on_header_end(llhttp_t *parser)
 	/* The server may decline an upgrade, and then reads the body as usual. */
 	parser->upgrade = 0;
 	x->keeps_alive = llhttp_should_keep_alive(parser);
-	if (x->expects)
-		buffer_add_text(conn_out(x->conn), "HTTP/1.1 100 Continue\r\n\r\n");
 	call_begin(x->call);
+	/* A client that is not invited may send its body or not, so no request can follow. */
+	if (x->expects && call_has_long_body(x->call)) {
+		x->keeps_alive = false;
+		x->call->closes = true;
+	} else if (x->expects) {
+		buffer_add_text(conn_out(x->conn), "HTTP/1.1 100 Continue\r\n\r\n");
+	}
 	return 0;
 }
 

@@ -127,13 +127,27 @@ static void credit(nghttp2_session *h2, struct call *call)
 	call->uncredited = 0;
 }
 
+/*
+ * A reset has no status of gRPC, so clients derive one from its code. etcd's Go client resumes a
+ * watch after Internal, and repeats a read after Unavailable. gRPC itself repeats any call that was
+ * refused, so a call that may have written must never get that code (E12).
+ */
+static uint32_t reset_code(const struct call *call)
+{
+	if (call->is_stream)
+		return NGHTTP2_INTERNAL_ERROR;
+	if (call->code == CODE_EXHAUSTED)
+		return NGHTTP2_ENHANCE_YOUR_CALM;
+	return call->is_repeatable ? NGHTTP2_REFUSED_STREAM : NGHTTP2_INTERNAL_ERROR;
+}
+
 static void http2_wake(struct conn *c, struct call *call)
 {
 	const struct session *s = c->state;
 
 	credit(s->h2, call);
 	if (call->aborted)
-		nghttp2_submit_rst_stream(s->h2, 0, call->stream, NGHTTP2_ENHANCE_YOUR_CALM);
+		nghttp2_submit_rst_stream(s->h2, 0, call->stream, reset_code(call));
 	else if (call->head_sent)
 		nghttp2_session_resume_data(s->h2, call->stream);
 	else if (call->status && send_head(s->h2, call))

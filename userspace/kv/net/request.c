@@ -6,7 +6,6 @@
 
 #include "call.h"
 
-#define JSON_MAX	(4 * MIB)	/* bytes of one request */
 #define PATH_LONGEST	1024
 
 /* At most eight digits, and a letter for the unit. */
@@ -39,7 +38,7 @@ static size_t body_length_of(struct bytes value)
 	size_t i, length = 0;
 
 	for (i = 0; i < value.length && value.data[i] >= '0'; i++)
-		length = MIN(length * 10 + value.data[i] - '0', JSON_MAX);
+		length = length < SIZE_MAX / 10 ? length * 10 + value.data[i] - '0' : SIZE_MAX;
 	return length;
 }
 
@@ -129,6 +128,11 @@ static void too_long(struct call *c, size_t length)
 		 MESSAGE_MAX);
 }
 
+void call_refuse_body(struct call *c)
+{
+	too_long(c, c->body_length);
+}
+
 static bool takes_many(const struct call *c)
 {
 	return c->is_stream && !c->takes_one;
@@ -211,7 +215,7 @@ static size_t take_json(struct call *c, struct bytes b)
 		too_long(c, length ? : b.length);
 	if (c->ended || (!length && b.length <= CALL_SHORT))
 		return 0;
-	if (!lane_enter(c, length ? : c->body_length ? : JSON_MAX) || !length)
+	if (!lane_enter(c, length ? : MIN(c->body_length ? : JSON_MAX, JSON_MAX)) || !length)
 		return 0;
 	why = json_to_wire(c->takes, (struct bytes){ b.data, length }, &message);
 	if (why)

@@ -25,6 +25,7 @@ struct method {
 	enum way (*way)(void *request, enum error *error);
 	right_cb right;				/* U3: NULL = only root may call it */
 	bool exceeds_apply;			/* "apply" requires less than @right */
+	bool only_reads;			/* @serve submits nothing */
 	bool is_stream;
 	bool takes_one;				/* only the answers are a stream */
 };
@@ -122,9 +123,9 @@ static const struct method methods[] = {
 	{ ETCD "KV/Put", "/kv/put", &kv__put__descriptor, &kv__put_response__descriptor,
 	  KV__ENTRY__IS_PUT, .right = right_put },
 	{ ETCD "KV/Range", "/kv/range", &kv__range__descriptor, &kv__range_response__descriptor,
-	  .serve = range_serve, .way = range_way, .right = right_range },
+	  .serve = range_serve, .way = range_way, .right = right_range, .only_reads = true },
 	{ ETCD "KV/Txn", "/kv/txn", &kv__txn__descriptor, &kv__txn_response__descriptor,
-	  KV__ENTRY__IS_TXN, txn_serve, txn_way, .right = right_txn },
+	  KV__ENTRY__IS_TXN, txn_serve, txn_way, .right = right_txn, .only_reads = true },
 	{ ETCD "KV/DeleteRange", "/kv/deleterange", &kv__delete__descriptor,
 	  &kv__delete_response__descriptor, KV__ENTRY__IS_DELETE_RANGE, .right = right_delete },
 	{ ETCD "KV/Compact", "/kv/compaction", &kv__compact__descriptor,
@@ -142,9 +143,10 @@ static const struct method methods[] = {
 	  .right = right_change_lease, .exceeds_apply = true },
 	{ ETCD "Lease/LeaseTimeToLive", "/lease/timetolive", &kv__time_to_live__descriptor,
 	  &kv__time_to_live_response__descriptor, .serve = time_to_live_serve,
-	  .right = right_time_to_live },
+	  .right = right_time_to_live, .only_reads = true },
 	{ ETCD "Lease/LeaseLeases", "/lease/leases", &kv__empty__descriptor,
-	  &kv__leases_response__descriptor, .serve = leases_serve, .right = right_leases },
+	  &kv__leases_response__descriptor, .serve = leases_serve, .right = right_leases,
+	  .only_reads = true },
 	{ ETCD "Cluster/MemberList", "/cluster/member/list", &kv__member_list__descriptor,
 	  &kv__member_list_response__descriptor, .serve = members_serve, .way = members_way,
 	  .right = right_none },
@@ -399,6 +401,7 @@ static bool checks_itself(struct call *call)
 /* U2 */
 static void serve_checked(struct call *call, const void *request)
 {
+	call->is_repeatable = call->method->only_reads;
 	if (checks_itself(call) || admit(call, request))
 		call->method->serve(call, request);
 }
