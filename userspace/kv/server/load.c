@@ -5,7 +5,6 @@
 
 #include "server.h"
 
-#define PAGE		4096
 #define LOOK_BYTES	(256 * KIB)	/* between two looks at the disk */
 #define SPARE		(2 * LOOK_BYTES)	/* for these, and for the small files of the node */
 
@@ -43,11 +42,11 @@ static uint64_t lacking(uint64_t bytes)
 }
 
 /* LMDB gives a long record pages of its own, and splits no short one. */
-static uint64_t record_cost(size_t length)
+static uint64_t record_cost(size_t page, size_t length)
 {
-	const size_t node = length + 2 * LABEL_MAX, usable = PAGE - LABEL_MAX;
+	const size_t node = length + 2 * LABEL_MAX, usable = page - LABEL_MAX;
 
-	return node > usable / 2 ? (node + PAGE - 1) / PAGE * PAGE : PAGE / (usable / node);
+	return node > usable / 2 ? (node + page - 1) / page * page : page / (usable / node);
 }
 
 bool load_note_record(const struct disk *d, size_t length)
@@ -58,7 +57,7 @@ bool load_note_record(const struct disk *d, size_t length)
 	if (!length)
 		return true;
 	load.read += length + LABEL_MAX;
-	load.unseen += record_cost(length);
+	load.unseen += record_cost(disk_page_size(d), length);
 	if (load.unseen < LOOK_BYTES)
 		return true;
 	file = disk_size(d);

@@ -77,6 +77,8 @@ static uint64_t write_record(struct writing *w, struct label at, struct bytes re
 	MDB_val key = { at.length, at.bytes }, value = { record.length + SUM_SIZE };
 	const uint64_t sum = checksum(&at, record);
 
+	if (!w->lack && !(flags & MDB_APPEND))
+		had_room(w, env_prepare_put(w->txn, w->disk->dbi, &key, value.mv_size));
 	if (w->lack || !had_room(w, mdb_cursor_put(w->cursor, &key, &value, flags | MDB_RESERVE)))
 		return 0;
 	memcpy(value.mv_data, record.data, record.length);
@@ -204,7 +206,7 @@ static uint64_t purge_budget(const struct writing *w)
 static size_t count_purgeable(const struct writing *w, const struct place *dead, size_t count)
 {
 	const uint64_t budget = purge_budget(w);
-	const size_t page = (size_t)getpagesize();
+	const size_t page = disk_page_size(w->disk);
 	uintptr_t last = 0;
 	uint64_t cost = 0;
 	size_t n;
@@ -231,7 +233,7 @@ static size_t count_purgeable(const struct writing *w, const struct place *dead,
 static bool can_purge_all(const struct writing *w, const struct place *dead, size_t count)
 {
 	const uint64_t budget = MIN(env_room(w->txn, w->disk->dbi), PURGE_MAX);
-	const size_t page = (size_t)getpagesize();
+	const size_t page = disk_page_size(w->disk);
 	struct label next = { .length = 0 };
 	uintptr_t last = 0;
 	uint64_t cost = 0;

@@ -15,10 +15,10 @@ void file_give_up(const struct disk *d, const char *why)
 	    d->checking ? "" : "; the next start rebuilds it");
 }
 
-/* LMDB's own codes are negative, and say that the file is not as it was written. */
+/* LMDB's own codes are negative. All but its limits say that the file is not as it was written. */
 void file_fail(const struct disk *d, int rc)
 {
-	if ((rc < 0 && rc != MDB_MAP_FULL && rc != MDB_TXN_FULL) ||
+	if ((rc < 0 && rc != MDB_MAP_FULL && rc != MDB_TXN_FULL && rc != MDB_PAGE_FULL) ||
 	    (d->checking && (rc == EINVAL || rc == EIO)))
 		file_give_up(d, mdb_strerror(rc));
 	die(EXIT_FAILED, "cannot use %s: %s", d->path, mdb_strerror(rc));

@@ -42,8 +42,7 @@ bool disk_is_bulk(const struct disk *d, uint64_t bytes)
 	MDB_envinfo info;
 
 	must(d, mdb_env_info(d->env, &info));
-	return bytes >= MIN((uint64_t)info.me_last_pgno * (size_t)getpagesize() / BULK_SHARE,
-			    BULK_BYTES);
+	return bytes >= MIN((uint64_t)info.me_last_pgno * d->page_size / BULK_SHARE, BULK_BYTES);
 }
 
 void disk_begin_bulk(struct disk *d)
@@ -201,6 +200,7 @@ void file_begin_reading(struct disk *d)
 		must(d, mdb_dbi_open(d->txn, NULL, 0, &d->dbi));
 	must(d, mdb_cursor_open(d->txn, d->dbi, &d->cursor));
 	d->settled_id = mdb_txn_id(d->txn);
+	d->page_size = env_page_size(d->env);
 }
 
 /* LMDB maps as much as the meta page names, which a flipped bit can make more than any host has. */
@@ -308,6 +308,11 @@ size_t disk_size(const struct disk *d)
 	int fd;
 
 	return mdb_env_get_fd(d->env, &fd) || fstat(fd, &st) ? 0 : (size_t)st.st_size;
+}
+
+size_t disk_page_size(const struct disk *d)
+{
+	return d->page_size;
 }
 
 uint64_t disk_free_bytes(const struct disk *d)

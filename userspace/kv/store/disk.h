@@ -77,6 +77,7 @@ void disk_close(struct disk *d);
 /* Tells the new name of the file. */
 void disk_renamed(struct disk *d, const char *path);
 size_t disk_size(const struct disk *d);
+size_t disk_page_size(const struct disk *d);
 /* The pages of the file that hold no records. A copy by disk_pack() does not have them. */
 uint64_t disk_free_bytes(const struct disk *d);
 /* The bytes that further records may take: free pages, and what the file can grow by. */

@@ -31,6 +31,7 @@ struct disk {
 	const char *path;	/* for messages; it belongs to the caller */
 	MDB_env *env;
 	MDB_env *broken;	/* an earlier one for this file, which a snapshot may be reading */
+	size_t page_size;	/* of @env, which need not be the host's */
 	MDB_dbi dbi;
 	MDB_txn *txn;		/* reads the last commit that has settled, or the next one */
 	MDB_cursor *cursor;

@@ -16,6 +16,8 @@
 #define PACK_STEP	(8 * MIB)
 #define SPARE_ROOM	(64 * MIB)	/* that the copy leaves to the commits, at most */
 #define META_PAGES	2
+#define LONG_SHARE	16	/* LMDB measures the halves of a split for this part of a page */
+#define SHORT_VALUE	(4 * KIB / LONG_SHARE)
 
 struct step {
 	MDB_dbi dbi;
@@ -105,6 +107,29 @@ bool env_is_shared(MDB_env *env)
 	return __atomic_load_n((unsigned int *)mdb_env_get_userctx(env), __ATOMIC_RELAXED) > 1;
 }
 
+size_t env_page_size(MDB_env *env)
+{
+	MDB_stat tree;
+
+	mdb_env_stat(env, &tree);
+	return tree.ms_psize;
+}
+
+/*
+ * Before 0.9.30, LMDB splits a page with 32 or more records by their count, unless the new one is
+ * long (ITS#9806). The 16 records that move make room for a SHORT_VALUE. But with pages above
+ * 4 KiB, a value between short and long may not fit, and the transaction fails with MDB_PAGE_FULL.
+ * So a long value takes its place first. Replacing that by a shorter one needs no split.
+ */
+int env_prepare_put(MDB_txn *txn, MDB_dbi dbi, MDB_val *key, size_t size)
+{
+	MDB_val stand_in = { env_page_size(mdb_txn_env(txn)) / LONG_SHARE };
+
+	if (size < SHORT_VALUE || size >= stand_in.mv_size)
+		return 0;
+	return mdb_put(txn, dbi, key, &stand_in, MDB_RESERVE);
+}
+
 void pack_close(struct pack *p)
 {
 	unlink(p->path);
@@ -177,7 +202,8 @@ uint64_t env_room(MDB_txn *txn, MDB_dbi dbi)
 {
 	if (value->mv_size > 2 * RECORD_MAX)
 		return MDB_CORRUPTED;
-	return mdb_put(s->to, s->dbi, key, value, flags);
+	return (flags & MDB_APPEND ? 0 : env_prepare_put(s->to, s->dbi, key, value->mv_size)) ? :
+	       mdb_put(s->to, s->dbi, key, value, flags);
 }
 
 static int repeat(const struct step *s, struct label at)

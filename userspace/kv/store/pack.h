@@ -11,6 +11,7 @@
 
 struct MDB_env;
 struct MDB_txn;
+struct MDB_val;
 struct dead;
 struct layers;
 
@@ -39,6 +40,11 @@ bool env_is_broken(struct MDB_env *env);
 void env_get(struct MDB_env *env);
 void env_put(struct MDB_env *env);
 bool env_is_shared(struct MDB_env *env);
+/* That of the host that has made the file, but at most 32 KiB. */
+size_t env_page_size(struct MDB_env *env);
+/* Must precede each put of a value of @size bytes, except one with MDB_APPEND. */
+[[nodiscard]] int env_prepare_put(struct MDB_txn *txn, unsigned int dbi, struct MDB_val *key,
+				  size_t size);
 uint64_t env_free_bytes(struct MDB_txn *txn, unsigned int dbi, uint64_t size);
 uint64_t env_room(struct MDB_txn *txn, unsigned int dbi);
 void pack_step(struct pack *p, struct MDB_env *from, const struct layers *edits,

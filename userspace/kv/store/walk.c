@@ -112,10 +112,12 @@ static bool merge(struct frozen *f, struct reader *r, disk_cb cb, void *data)
 
 bool frozen_walk(struct frozen *f, struct label from, disk_cb cb, void *data)
 {
-	struct reader r = { f, .at = from, .page_size = (uintptr_t)getpagesize() };
+	struct reader r = { f, .at = from };
 	const struct label first = label_of(LABEL_ALARM, 0, 0);
 	bool is_complete;
 
+	/* The map of a file from another host is aligned only to the pages of this one. */
+	r.page_size = MIN(env_page_size(mdb_txn_env(f->txn)), (size_t)getpagesize());
 	guard_unblock();
 	places_sort(&f->dead);
 	must(f->disk, mdb_cursor_open(f->txn, f->disk->dbi, &r.cursor));

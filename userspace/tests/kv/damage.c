@@ -14,7 +14,7 @@
 
 #define PUT(key, value)	"{put:{key:'" key "',value:'" value "'}}"
 #define KEYS		300
-#define PAGE		((size_t)getpagesize())
+#define PAGE		MIN((size_t)getpagesize(), 32 * KIB)
 
 /* A disk below the page cache, which only direct reads see. */
 static struct {
@@ -85,17 +85,46 @@ static void fill(struct replica *r)
 		check(!apply(r, "{put:{key:'k%03d',value:'value of %03d',lease:%d}}", i, i, i % 3));
 }
 
-static struct replica *begin(void)
+/* Replaces an empty store by one that a host with pages of @size has made. */
+static void resize_pages(struct replica *r, uint32_t size)
+{
+	const size_t size_at = 3 * sizeof(size_t) + 16;
+	uint8_t meta[256];
+	size_t page;
+	int fd;
+
+	store_close(r->store);
+	r->store = NULL;
+	fd = open(r->path, O_RDWR);
+	check(read(fd, meta, sizeof(meta)) == sizeof(meta));
+	check(!ftruncate(fd, 0) && !ftruncate(fd, 2 * size));
+	memcpy(meta + size_at, &size, sizeof(size));
+	for (page = 0; page < 2; page++) {
+		memcpy(meta, &page, sizeof(page));
+		check(pwrite(fd, meta, sizeof(meta), (off_t)(page * size)) == sizeof(meta));
+	}
+	close(fd);
+	replica_reopen(r);
+	check(disk_page_size(r->store->disk) == size);
+}
+
+static struct replica *begin_with(uint32_t page_size)
 {
 	struct replica *r;
 
 	replicas_close();
 	disk.at = -1;
 	r = replica_open("a");
+	resize_pages(r, page_size);
 	fill(r);
 	replica_commit(r);
 	r->store->hooks = &hooks;
 	return r;
+}
+
+static struct replica *begin(void)
+{
+	return begin_with((uint32_t)PAGE);
 }
 
 static bool go_on(size_t bytes, void *left)
@@ -231,6 +260,90 @@ static void e19_no_flipped_bit_reaches_a_snapshot_or_an_answer(void)
 	}
 	buffer_free(&image);
 	check(found > 1000 && !judge_damage(r, digest));
+}
+
+/* Several leaves then share a page of the host, as on a host with pages of 64 KiB. */
+static void e19_a_wrong_key_of_a_branch_is_found_in_small_pages(void)
+{
+	const size_t size = KIB, kind = sizeof(size_t) + 2;
+	struct replica *r = begin_with((uint32_t)size);
+	const uint64_t digest = scrub(r).digest;
+	unsigned int found = 0;
+	uint16_t flags;
+	uint8_t byte;
+	size_t at;
+
+	check(save(r, &good));
+	image = file_of(r->path);
+	for (at = 2 * size; at < image.length; at++) {
+		memcpy(&flags, image.data + at / size * size + kind, sizeof(flags));
+		if (flags != 1 || at % size < size / 2)
+			continue;
+		snprintf(tap_note, sizeof(tap_note), "byte %zu: ", at);
+		byte = image.data[at] ^ 1;
+		poke(r, at, &byte, 1);
+		found += judge_damage(r, digest);
+		poke(r, at, image.data + at, 1);
+	}
+	buffer_free(&image);
+	check(found > 100);
+}
+
+static void put_record(struct replica *r, uint64_t number, size_t length)
+{
+	static const uint8_t zeros[16 * KIB];
+
+	disk_put(r->store->disk, label_of(LABEL_CHANGE, number, 0),
+		 (struct bytes){ zeros, length });
+}
+
+/* The first half of a full leaf has tiny records, and the second half gets another one. */
+static uint64_t digest_after_split(uint32_t page_size, size_t full, size_t length)
+{
+	const size_t tiny = 30, node = 32;
+	struct replica *r, *copy;
+	struct pack p;
+	size_t i;
+
+	replicas_close();
+	r = replica_open("a");
+	copy = replica_open("b");
+	resize_pages(r, page_size);
+	resize_pages(copy, page_size);
+	p = (struct pack){ copy->path, .next = label_of(LABEL_ALARM, 0, 0) };
+	store_close(copy->store);
+	copy->store = NULL;
+	check(!env_open(&p.env, p.path, true));
+	for (i = 0; i < tiny; i++)
+		put_record(r, i, 0);
+	for (i = 0; i < 4; i++)
+		put_record(r, 100 + 2 * i, (full - tiny * node - 300) / 4 - node);
+	for (i = 0; i < 2; i++) {
+		disk_seal(r->store->disk, (struct position){ i + 1 }, 1, false);
+		check(disk_write(r->store->disk));
+		disk_pack(r->store->disk, &p);
+		disk_settle(r->store->disk);
+		check(!p.failure);
+		p.next = label_of(LABEL_CHANGE, 200, 0);
+		put_record(r, 101, length);
+	}
+	pack_close(&p);
+	return scrub(r).digest;
+}
+
+static void e17_any_record_fits_after_a_split_with_any_page_size(void)
+{
+	size_t size, length;
+	uint64_t digest;
+
+	for (size = 8 * KIB; size <= 32 * KIB; size *= 2) {
+		for (length = 200; length < size / 16 + 100; length += 23) {
+			snprintf(tap_note, sizeof(tap_note), "%zu in %zu: ", length, size);
+			digest = digest_after_split(4 * KIB, size, length);
+			check(digest);
+			check(digest_after_split((uint32_t)size, size, length) == digest);
+		}
+	}
 }
 
 /* Reads need none of these fields, but the next commit of that page does. */
@@ -488,6 +601,8 @@ static void e21_the_digest_covers_keys_history_leases_and_accounts(void)
 int main(void)
 {
 	run(e19_no_flipped_bit_reaches_a_snapshot_or_an_answer);
+	run(e19_a_wrong_key_of_a_branch_is_found_in_small_pages);
+	run(e17_any_record_fits_after_a_split_with_any_page_size);
 	run(e19_a_wrong_head_of_a_page_is_found);
 	run(e19_no_lost_or_misdirected_page_reaches_a_snapshot);
 	run(e19_a_lost_commit_is_not_saved);
