@@ -3,8 +3,10 @@
 
 import contextlib
 import json
+import mmap
 import os
 import pathlib
+import random
 import shutil
 import signal
 import subprocess
@@ -15,7 +17,7 @@ import time
 import ktap
 import stores
 from crowd import fill, name
-from disk import Disk, Unavailable
+from disk import Disk, Unavailable, mount
 from draw import TTL
 from gateway import PATIENCE, Refused
 from hosts import ALL, HOURLY, SHORTEST, Hosts, contents
@@ -554,6 +556,70 @@ def bad_disk_below_a_good_cache_is_rewritten_without_a_pause():
             server.start()
 
 
+@contextlib.contextmanager
+def mounted(make, options):
+    """Yield the image and the folder of a new file system."""
+    with one_disk, tempfile.TemporaryDirectory() as home:
+        image, path = pathlib.Path(home, "image"), pathlib.Path(home, "mount")
+        try:
+            with open(image, "wb") as file:
+                file.truncate(400 << 20)
+            subprocess.run([*make, image], check=True, capture_output=True)
+            mount("-m", "-o", f"loop,{options}", image, path)
+        except (FileNotFoundError, Unavailable) as why:
+            raise ktap.Skip(f"this host cannot mount with {options}: {why}") from None
+        try:
+            yield image, path
+        finally:
+            subprocess.run(["umount", "--lazy", path], check=True)
+
+
+def scrub_reads_below(make, options, hides_mapped_pages=True):
+    def results():
+        said = server.ctl("-j", "group", "scrub", "demo").stdout
+        return {part["part"]: part["result"] for part in json.loads(said)}
+
+    def both(result):
+        return {"snapshots": result, "application": result}
+
+    # Compression leaves noise as it is, and the spaces make it worthwhile.
+    values = [random.Random(number).randbytes(600) + b" " * 600 for number in range(500)]
+    mark = values[250][300:332]
+    with mounted(make, options) as (image, path), Hosts(1, HOURLY, home=path) as group:
+        server = group[1]
+        for first in range(0, len(values), 100):
+            server.call("Txn", success=[{"request_put": {"key": name(n), "value": values[n]}}
+                                        for n in range(first, first + 100)])
+        wait_for(lambda: values[-1] in server.file.read_bytes())
+        assert server.save()
+        assert results() == both("intact")
+        with contextlib.ExitStack() as maps:
+            for file in server.file, server.snapshot:
+                with open(file, "rb") as opened:
+                    pages = maps.enter_context(mmap.mmap(opened.fileno(), 0, prot=mmap.PROT_READ))
+                assert mark in pages[:]
+            assert results() == both("not-checked" if hides_mapped_pages else "intact")
+            assert hides_mapped_pages == ("could not read all" in str(server.health()))
+        assert results() == both("intact")
+        with open(image, "r+b") as file, mmap.mmap(file.fileno(), 0) as disk:
+            at = 0
+            while (at := disk.find(mark, at)) >= 0:
+                disk[at] ^= 1
+        assert results() == both("damaged")
+
+
+def scrub_reads_the_disk_of_plain_ext4():
+    scrub_reads_below(["/sbin/mkfs.ext4", "-q", "-b4096"], "defaults", hides_mapped_pages=False)
+
+
+def scrub_reads_the_disk_of_journalled_ext4():
+    scrub_reads_below(["/sbin/mkfs.ext4", "-q", "-b4096"], "data=journal")
+
+
+def scrub_reads_the_disk_of_compressed_btrfs():
+    scrub_reads_below(["/sbin/mkfs.btrfs", "-qK"], "compress-force=zstd:1")
+
+
 def unreadable_block_fails_a_read_and_is_repaired():
     with failing_disk() as disk, stocked(home=disk.path) as (group, wanted):
         spoil(disk, group[2], evict=True)
@@ -741,7 +807,8 @@ ktap.run_together([
     without_a_good_copy_all_keep_their_files_and_answer_what_they_can,
     without_a_good_copy_nothing_is_trimmed, apply_of_a_damaged_record_waits_for_a_good_copy,
     apply_meets_the_damage_first, start_on_a_damaged_file_waits_for_a_good_copy,
-    bad_disk_below_a_good_cache_is_rewritten_without_a_pause,
+    bad_disk_below_a_good_cache_is_rewritten_without_a_pause, scrub_reads_the_disk_of_plain_ext4,
+    scrub_reads_the_disk_of_journalled_ext4, scrub_reads_the_disk_of_compressed_btrfs,
     unreadable_block_fails_a_read_and_is_repaired, block_that_is_readable_again_ends_the_fault,
     two_hosts_that_differ_report_it_and_keep_serving, three_hosts_that_all_differ_keep_serving,
     outvoted_server_serves_nothing_after_a_restart, outvoted_server_is_no_source,

@@ -49,16 +49,19 @@ $(build)/obj/tests/kv/%.o: $(here)tests/kv/%.c $(kv_generated)/made
 	$(call say,CC)$(CC) $(kv_flags) -I$(here)tests -c -o $@ $<
 
 # The static library has only the public functions.
-$(build)/paxos-kv: $(kv_objects) $(static)
+kv_medium := $(build)/obj/lib/snapshot/medium.o
+
+$(build)/paxos-kv: $(kv_objects) $(kv_medium) $(static)
 	$(call say,CC)$(link) -o $@ $^ $(kv_libs)
 
-kv_store := $(filter $(addprefix $(build)/obj/kv/,store/% util/% proto/% net/json.o),$(kv_objects))
+kv_store := $(filter $(addprefix $(build)/obj/kv/,store/% util/% proto/% net/json.o), \
+	$(kv_objects)) $(kv_medium)
 
 $(build)/kv_test: override LDFLAGS += -Wl,--wrap=account_find,--wrap=madvise
 $(build)/kv_test: $(filter-out %/audit.o %/damage.o,$(kv_tests)) $(kv_store)
 	$(call say,CC)$(link) -o $@ $^ $(kv_libs)
 
-$(build)/kv_damage_test: override LDFLAGS += -Wl,--wrap=open64,--wrap=pread64
+$(build)/kv_damage_test: override LDFLAGS += -Wl,--wrap=open64,--wrap=pread64,--wrap=ioctl
 $(build)/kv_damage_test: $(filter %/damage.o %/replica.o,$(kv_tests)) $(kv_store)
 	$(call say,CC)$(link) -o $@ $^ $(kv_libs)
 

@@ -12,7 +12,7 @@ enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, STALL, CORRUPT, FULL, SHORT_OF_ROOM,
 	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, OUT_OF_DATE, NEAR_EXPIRY,
 	DAMAGED, REBUILDING, VERIFYING, OUTVOTED, DIFFERENT, ORPHAN, REPAIRED, UNCOMPARED,
-	OVERDUE, CROWDED,
+	OVERDUE, UNREAD, CROWDED,
 };
 
 static const struct {
@@ -75,6 +75,9 @@ static const struct {
 		"has had no agreement with the other servers for three scrub intervals",
 		"start them; then run \"paxosctl group scrub\""
 	},
+	[UNREAD] = { PAXOSNL_HEALTH_WARNING, "could not read all of its store from the disk in ",
+		"stop other programs that map store.mdb, so that its pages can leave the page cache; then run \"paxosctl group scrub\" again"
+	},
 	[CROWDED] = { PAXOSNL_HEALTH_WARNING, "refuses clients at its limit of ",
 		"restart the server with a higher --max-connections, and with a LimitNOFILE= or \"ulimit -n\" that is 100 higher still; its log names the clients, which may leak connections"
 	},
@@ -116,6 +119,8 @@ static enum state state_of_scrub(void)
 {
 	if (scrub_name_uncompared())
 		return UNCOMPARED;
+	if (scrub_is_partial())
+		return UNREAD;
 	if (scrub_name_repaired())
 		return REPAIRED;
 	return scrub_is_overdue() ? OVERDUE : WORKS;
@@ -187,6 +192,7 @@ static const char *detail_of(enum state state, const char *trouble)
 	case DELETED:
 	case REPLACED:
 	case DAMAGED:
+	case UNREAD:
 	case REBUILDING:
 	case OUTVOTED:
 		return files_directory_path();

@@ -30,6 +30,7 @@ static struct {
 	size_t size;		/* of the file at its start */
 	bool has_store;
 	bool has_passed;
+	bool is_partial;
 	bool is_unreported;	/* it has ended, and "group scrub" waits for its comparison */
 } last;
 
@@ -182,6 +183,7 @@ static void end_scrub(struct scrub_result result)
 	if (result.outcome == SCRUB_INTACT)
 		disk_forget_damage(server.store->disk, failures);
 	if (result.outcome != SCRUB_CANCELLED) {
+		last.is_partial = result.outcome == SCRUB_PARTIAL;
 		server.counts.scrubs++;
 		server.counts.scrubbed_at = clock_real();
 	}
@@ -383,6 +385,11 @@ bool scrub_verifies_repair(void)
 const char *scrub_name_repaired(void)
 {
 	return kept;
+}
+
+bool scrub_is_partial(void)
+{
+	return last.is_partial;
 }
 
 bool scrub_is_overdue(void)

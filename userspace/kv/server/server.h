@@ -120,6 +120,8 @@ bool scrub_verifies_repair(void);
 const char *scrub_name_differing(void);
 const char *scrub_name_repaired(void);
 bool scrub_is_overdue(void);
+/* The last scrub could not read all pages from the disk. */
+bool scrub_is_partial(void);
 /* The servers that the last requested scrub has not compared, or NULL if there are none. */
 const char *scrub_name_uncompared(void);
 

@@ -304,7 +304,7 @@ enum audit_action audit_apply(struct audit *a, const struct audit_view *v, uint6
 enum audit_action audit_end_scrub(struct audit *a, const struct audit_view *v,
 				  struct scrub_result result)
 {
-	const bool has_digest = result.outcome == SCRUB_INTACT || result.outcome == SCRUB_CACHED;
+	const bool has_digest = result.outcome != SCRUB_CANCELLED && result.outcome != SCRUB_DAMAGED;
 	struct round *r = a->joined;
 	struct message m = { v->node, TELL, .digest = result.digest };
 

@@ -163,6 +163,7 @@ enum scrub_outcome {
 	SCRUB_INTACT,
 	SCRUB_CACHED,	/* the disk has damage, but the page cache has all records */
 	SCRUB_DAMAGED,
+	SCRUB_PARTIAL,	/* all records are intact, but not all were read from the disk */
 };
 
 struct scrub_result {

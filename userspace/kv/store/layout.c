@@ -10,6 +10,7 @@
 
 #include "head.h"
 #include "pages.h"
+#include "snapshot/medium.h"
 
 #define AHEAD		(128 * KIB)	/* the most that Linux reads for one request by default */
 #define AHEAD_COUNT	4
@@ -155,6 +156,6 @@ const char *pages_check_layout(const struct pages *p, scrub_pace pace, void *dat
 	free(s.bytes);
 	free(s.has_parent);
 	if (s.error > 0)
-		return is_medium_error(s.error) ? UNREADABLE : NULL;
+		return medium_is_bad(s.error) ? UNREADABLE : pages_unread;
 	return valid ? NULL : BAD_PAGE;
 }

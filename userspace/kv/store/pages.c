@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /* See pages.h. */
-#include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdlib.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include "guard.h"
 #include "pages.h"
+#include "snapshot/medium.h"
 
 #define FREE_DBI	0
-#define WINDOW		(256 * KIB)	/* of one read from the disk */
-#define PAGE_MIN	(4 * KIB)
 #define WRONG_LIST	"its list of free pages is wrong"
 
 struct listing {
@@ -75,59 +73,84 @@ const char *pages_read(struct pages *p, const struct disk *d, MDB_txn *txn, size
 	return why;
 }
 
+const char pages_unread[] = "not all pages could be read";
+
 struct comparison {
 	const struct pages *pages;
-	int cached, direct;	/* descriptors of the file */
+	int cached;		/* LMDB's descriptor of the file */
+	struct medium disk;
 	uint8_t *from_cache, *from_disk;
+	bool is_partial;
 };
 
-/* If the kernel does not tell, all pages count as cached. */
-static bool has_cached_page(int fd, off64_t at, size_t length)
+/* LMDB does not tell where its map begins. */
+static void *find_map(const void *inside)
 {
-	void *map = mmap64(NULL, length, PROT_READ, MAP_SHARED, fd, at);
-	unsigned char is_cached[WINDOW / PAGE_MIN] = { 0 };
-	bool has = map == MAP_FAILED || mincore(map, length, is_cached);
-	size_t i;
+	FILE *maps = fopen("/proc/self/maps", "re");
+	char *line = NULL, *map = NULL;
+	uintptr_t start, end;
+	uint64_t offset;
+	size_t room;
 
-	for (i = 0; i < ARRAY_SIZE(is_cached); i++)
-		has |= is_cached[i] & 1;
-	if (map != MAP_FAILED)
-		munmap(map, length);
-	return has;
+	while (maps && !map && getline(&line, &room, maps) > 0)
+		if (sscanf(line, "%" SCNxPTR "-%" SCNxPTR " r--s %" SCNx64, &start, &end,
+			   &offset) == 3 && (uintptr_t)inside - start < end - start)
+			map = (char *)start - offset;
+	free(line);
+	if (maps)
+		fclose(maps);
+	return map;
 }
 
-bool is_medium_error(int error)
-{
-	return error == EIO || error == EBADMSG || error == EILSEQ || error == ENODATA ||
-	       error == EUCLEAN;
-}
-
-/* The last free pages may never have been written, so the file may end before them. */
-static const char *compare_run(const struct comparison *c, size_t first, size_t count)
+static const char *compare_bytes(const struct comparison *c, size_t first, size_t count)
 {
 	const size_t size = c->pages->size;
-	const off64_t at = (off64_t)first * (off64_t)size;
-	const ssize_t length = pread64(c->direct, c->from_disk, count * size, at);
-	const bool is_unreadable = length < 0 && is_medium_error(errno);
-	const char *why = NULL;
 	size_t i;
 
-	if (count == 1 && is_unreadable)
-		return UNREADABLE;
-	if (length < 0 && !is_unreadable)
-		return NULL;
-	if (length != (ssize_t)(count * size) ||
-	    pread64(c->cached, c->from_cache, count * size, at) != length) {
-		for (i = 0; count > 1 && !why && i < count; i++)
-			if (!c->pages->is_free[first + i])
-				why = compare_run(c, first + i, 1);
-		return why;
-	}
 	for (i = 0; i < count; i++)
 		if (!c->pages->is_free[first + i] &&
 		    memcmp(c->from_disk + i * size, c->from_cache + i * size, size))
 			return "the disk returns other bytes than were written";
 	return NULL;
+}
+
+/* All these pages are in use. The cache comes first, because the read of the disk may evict it. */
+static const char *compare_run(struct comparison *c, size_t first, size_t count)
+{
+	const size_t length = count * c->pages->size;
+	const off64_t at = (off64_t)first * (off64_t)c->pages->size;
+	const bool has_cache = pread64(c->cached, c->from_cache, length, at) == (ssize_t)length;
+	const ssize_t got = medium_read(&c->disk, c->from_disk, length, at);
+
+	if (got < 0 && medium_is_bad((int)-got))
+		return UNREADABLE;
+	if (has_cache && got == (ssize_t)length)
+		return compare_bytes(c, first, count);
+	c->is_partial = true;
+	return NULL;
+}
+
+/* One read normally suffices. But a free page may be unreadable, dirty, or beyond the file. */
+static const char *compare_window(struct comparison *c, size_t first, size_t count)
+{
+	const size_t length = count * c->pages->size, end = first + count;
+	const off64_t at = (off64_t)first * (off64_t)c->pages->size;
+	const uint8_t *is_free = c->pages->is_free;
+	const char *why = NULL;
+	size_t next;
+
+	if (!medium_is_cached(&c->disk, length, at))
+		return NULL;
+	if (pread64(c->cached, c->from_cache, length, at) == (ssize_t)length &&
+	    medium_read_direct(&c->disk, c->from_disk, length, at) == (ssize_t)length)
+		return compare_bytes(c, first, count);
+	for (; !why && first < end; first = next + 1) {
+		for (next = first; next < end && !is_free[next];)
+			next++;
+		if (next > first)
+			why = compare_run(c, first, next - first);
+	}
+	return why;
 }
 
 /*
@@ -136,45 +159,43 @@ static const char *compare_run(const struct comparison *c, size_t first, size_t 
  * compared here, and the walk gets the others from the disk. Commits write only free pages, and the
  * two meta pages.
  */
-static const char *compare_all(const struct comparison *c, scrub_pace pace, void *data)
+static const char *compare_all(struct comparison *c, scrub_pace pace, void *data)
 {
 	const struct pages *p = c->pages;
 	const char *why = NULL;
 	size_t first, count, used, i;
 
 	for (first = META_PAGES; !why && first < p->count; first += count) {
-		count = MIN(WINDOW / p->size, p->count - first);
+		count = MIN(MEDIUM_READ_MAX / p->size, p->count - first);
 		for (used = 0, i = 0; i < count; i++)
 			used += !p->is_free[first + i];
-		if (used && has_cached_page(c->cached, (off64_t)first * (off64_t)p->size,
-					    count * p->size))
-			why = compare_run(c, first, count);
+		if (used)
+			why = compare_window(c, first, count);
 		if (!pace(used * p->size, data))
 			break;
 	}
-	return why;
+	return why ? : c->is_partial ? pages_unread : NULL;
 }
 
-/* A file system without direct I/O, such as tmpfs, normally has no disk below its cache. */
-const char *pages_compare(const struct pages *p, scrub_pace pace, void *data)
+const char *pages_compare(const struct pages *p, const void *record, scrub_pace pace, void *data)
 {
 	struct comparison c = { p };
-	const char *why = NULL;
+	const char *why;
 	char *path;
 
 	if (mdb_env_get_fd(mdb_txn_env(p->txn), &c.cached))
-		return NULL;
+		return pages_unread;
 	path = text_of("/proc/self/fd/%d", c.cached);
-	c.direct = open64(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	c.disk = (struct medium){ open64(path, O_RDONLY | O_CLOEXEC), find_map(record) };
 	free(path);
-	if (c.direct < 0)
-		return NULL;
-	c.from_disk = aligned_alloc(WINDOW, 2 * WINDOW);
+	if (c.disk.fd < 0)
+		return pages_unread;
+	c.from_disk = aligned_alloc(MEDIUM_ALIGNMENT, 2 * MEDIUM_READ_MAX);
 	if (!c.from_disk)
 		die(EXIT_FAILED, "no memory for a scrub");
-	c.from_cache = c.from_disk + WINDOW;
+	c.from_cache = c.from_disk + MEDIUM_READ_MAX;
 	why = compare_all(&c, pace, data);
 	free(c.from_disk);
-	close(c.direct);
+	close(c.disk.fd);
 	return why;
 }

@@ -18,14 +18,15 @@ struct pages {
 	uint8_t *is_free;	/* for each page; the caller frees it */
 };
 
-/* Other errors, such as a lack of memory, say nothing about the disk. */
-bool is_medium_error(int error);
+/* The result of the last two functions below if they have seen no damage, but not all pages. */
+extern const char pages_unread[];
 
 /* Each returns NULL, or says how the file is damaged. @count is 0 if it is not known. */
 [[nodiscard]] const char *pages_read(struct pages *p, const struct disk *d, MDB_txn *txn,
 				     size_t count);
-/* Compares the used pages on the disk with their copies in the page cache. */
-[[nodiscard]] const char *pages_compare(const struct pages *p, scrub_pace pace, void *data);
+/* Compares the used pages on the disk with those in the page cache. @record is any of the file. */
+[[nodiscard]] const char *pages_compare(const struct pages *p, const void *record, scrub_pace pace,
+					void *data);
 /* In layout.c. @pace may be NULL. */
 [[nodiscard]] const char *pages_check_layout(const struct pages *p, scrub_pace pace, void *data);
 

@@ -42,7 +42,7 @@ static __noreturn void check_file(const char *path)
 	must(d, mdb_env_info(d->env, &info));
 	why = pages_read(&pages, d, d->txn, info.me_last_pgno + 1) ? :
 	      pages_check_layout(&pages, NULL, NULL);
-	if (why)
+	if (why && why != pages_unread)
 		file_give_up(d, why);
 	if (d->total && !at.instance)
 		file_give_up(d, OUT_OF_PLACE);
@@ -86,7 +86,9 @@ struct scrubbing {
 	struct frozen *of;
 	scrub_pace pace;
 	void *data;
+	const void *position;	/* that record in the map */
 	bool is_cancelled;
+	bool is_partial;
 };
 
 static bool keep_pace(size_t bytes, void *scrubbing)
@@ -112,14 +114,22 @@ static struct bytes read_head(const struct frozen *f, struct label label)
 }
 
 /* A walk leaves these two records out, and the next start needs them. */
-static void verify_position(void *frozen)
+static void verify_position(void *scrubbing)
 {
-	const struct frozen *f = frozen;
+	struct scrubbing *s = scrubbing;
+	const struct frozen *f = s->of;
 	const struct bytes b = read_head(f, position_label);
 
+	s->position = b.data;
 	read_head(f, lineage_label);
 	if ((b.length == POSITION_SIZE ? number_get(b.data + POSITION_TOTAL, 8) : 0) != f->total)
 		file_give_up(f->disk, "its position is missing or stale");
+}
+
+static const char *damage_in(struct scrubbing *s, const char *why)
+{
+	s->is_partial |= why == pages_unread;
+	return why == pages_unread ? NULL : why;
 }
 
 struct scrub_result disk_scrub(struct frozen *f, scrub_pace pace, void *data)
@@ -130,15 +140,17 @@ struct scrub_result disk_scrub(struct frozen *f, scrub_pace pace, void *data)
 	struct pages pages;
 
 	guard_unblock();
-	why = pages_read(&pages, f->disk, f->txn, f->pages) ? : guard_run(verify_position, f);
+	why = pages_read(&pages, f->disk, f->txn, f->pages) ? : guard_run(verify_position, &s);
 	if (!why)
-		on_disk = pages_compare(&pages, keep_pace, &s);
+		on_disk = damage_in(&s, pages_compare(&pages, s.position, keep_pace, &s));
 	if (!why)
-		why = pages_check_layout(&pages, keep_pace, &s);
+		why = damage_in(&s, pages_check_layout(&pages, keep_pace, &s));
 	free(pages.is_free);
 	f->wants_digest = true;
 	if (!why && !s.is_cancelled && frozen_walk(f, label_of(LABEL_ALARM, 0, 0), pass_record, &s))
 		result = (struct scrub_result){ on_disk ? SCRUB_CACHED : SCRUB_INTACT, f->digest };
+	if (result.outcome == SCRUB_INTACT && s.is_partial)
+		result.outcome = SCRUB_PARTIAL;
 	if (why || f->damage)
 		result.outcome = SCRUB_DAMAGED;
 	if (!f->damage && (why || on_disk))

@@ -106,7 +106,7 @@ static void end_journal(struct part *p, const struct journal_health *j)
 	if (j->found)
 		part_end(p, DAMAGED, "the node has repaired it");
 	else if (j->error)
-		part_end(p, NOT_CHECKED, "%s", strerror((int)j->error));
+		part_end(p, NOT_CHECKED, "%s", journal_scrub_error(j));
 	else if (j->unreadable)
 		part_end(p, DAMAGED, JOURNAL_UNREADABLE_TEXT);
 	else

@@ -30,4 +30,9 @@ void health_print_fault(struct print *p, const char *id, const char *text, uint3
 const char *health_warning(const char *id, const char *cause, uint32_t node, const char *remedy,
 			   char text[WARNING_MAX]);
 
+struct journal_health;
+
+/* Says why the module's last scrub has failed. */
+const char *journal_scrub_error(const struct journal_health *j);
+
 #endif /* PAXOSCTL_HEALTH_H */

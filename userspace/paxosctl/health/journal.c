@@ -4,6 +4,7 @@
  * group stops, but the disk stays suspect. So a check that sees a new repair leaves a file behind,
  * and warns until the operator deletes that file.
  */
+#include <errno.h>
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -11,6 +12,7 @@
 
 #include "check.h"
 #include "health.h"
+#include "snapshot/medium.h"
 
 #define MARK	"damaged.journal"
 #define RECORD	"repairs"
@@ -63,6 +65,11 @@ static bool check_repairs(struct health *h)
 	return true;
 }
 
+const char *journal_scrub_error(const struct journal_health *j)
+{
+	return j->error == EBUSY ? MEDIUM_CACHED_TEXT : strerror((int)j->error);
+}
+
 /* Returns the number of the kinds of damage that the operator has not cleared. */
 unsigned int check_journal(struct health *h)
 {
@@ -72,6 +79,6 @@ unsigned int check_journal(struct health *h)
 		found_warning(h, IS_JOURNAL_UNREADABLE, 0, JOURNAL_UNREADABLE_TEXT);
 	else if (j->error)
 		found_warning(h, IS_JOURNAL_UNREADABLE, 0, "the scrub of the journal has failed: %s",
-			      strerror((int)j->error));
+			      journal_scrub_error(j));
 	return (unsigned int)(check_repairs(h) + !!j->unreadable);
 }

@@ -4,6 +4,7 @@
  * application and the helper replace a missing file as they always do. This runs in a child of the
  * helper, and holds no lock while it reads.
  */
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -15,8 +16,8 @@
 
 #include "files.h"
 #include "netlink/nl.h"
+#include "snapshot/medium.h"
 
-#define ALIGNMENT	65536	/* of the buffer, which suffices for direct I/O on any disk */
 #define REREAD_PAUSE	100000	/* microseconds until an unreadable block gets its second try */
 #define ATTEMPTS	3	/* files that a requested scrub reads while saves replace them */
 
@@ -63,29 +64,12 @@ unsigned int scrub_find_unreplaced(const struct store *st)
 	return found;
 }
 
-/* A direct read passes on the block layer's errors for a bad medium and for bad integrity data. */
+static_assert(SNAPSHOT_BLOCK <= MEDIUM_READ_MAX, "a block takes one read");
+
+/* A wrong checksum gives -EBADMSG, like bad integrity data of the disk. */
 static bool is_damage(int error)
 {
-	return error == -EBADMSG || error == -EIO || error == -ENODATA || error == -EILSEQ ||
-	       error == -EUCLEAN;
-}
-
-/* On a file system without direct I/O, drop the cached pages instead. */
-static ssize_t read_from_disk(int fd, void *bytes, off_t at)
-{
-	ssize_t n;
-
-	if (!fcntl(fd, F_SETFL, O_DIRECT)) {
-		n = TEMP_FAILURE_RETRY(pread(fd, bytes, SNAPSHOT_BLOCK, at));
-		n = n < 0 ? -errno : n;
-		fcntl(fd, F_SETFL, 0);
-		if (n != -EINVAL)
-			return n;
-	}
-	posix_fadvise(fd, at, 0, POSIX_FADV_DONTNEED);
-	posix_fadvise(fd, 0, 0, POSIX_FADV_RANDOM);
-	n = TEMP_FAILURE_RETRY(pread(fd, bytes, SNAPSHOT_BLOCK, at));
-	return n < 0 ? -errno : n;
+	return medium_is_bad(-error);
 }
 
 static uint64_t size_of(const struct snapshot *s)
@@ -98,7 +82,8 @@ static int verify_block(const struct snapshot *s, uint64_t block, uint8_t *bytes
 {
 	const uint64_t at = block * SNAPSHOT_BLOCK, end = MIN(at + SNAPSHOT_BLOCK, size_of(s));
 	const uint64_t index_at = MAX(at, s->body);
-	const ssize_t n = read_from_disk(s->fd, bytes, (off_t)at);
+	const struct medium file = { s->fd };
+	const ssize_t n = medium_read(&file, bytes, SNAPSHOT_BLOCK, (off64_t)at);
 
 	if (n < 0)
 		return (int)n;
@@ -124,7 +109,7 @@ static bool is_deleted(int fd)
 static int verify_blocks(const struct snapshot *s, struct scrub_job *job, uint64_t *next)
 {
 	const uint64_t blocks = howmany(size_of(s), SNAPSHOT_BLOCK), before = job->pass.done;
-	uint8_t *bytes = aligned_alloc(ALIGNMENT, SNAPSHOT_BLOCK);
+	uint8_t *bytes = aligned_alloc(MEDIUM_ALIGNMENT, SNAPSHOT_BLOCK);
 	uint64_t block, began, pause = 0;
 	int rc = bytes ? 0 : -ENOMEM;
 
@@ -215,6 +200,8 @@ static int scrub_file(struct store *st, enum scrub_file file, struct scrub_job *
 		nl_error(st->nl, rc, "saves replace the snapshot faster than it can be read");
 	} else if (rc == -EMEDIUMTYPE) {
 		nl_errorf(st->nl, rc, "%s belongs to another log, so it was not verified", path);
+	} else if (rc == -EBUSY) {
+		nl_errorf(st->nl, rc, "cannot verify %s: " MEDIUM_CACHED_TEXT, path);
 	} else if (rc) {
 		store_error(st, rc, "read", files[file].name);
 	}

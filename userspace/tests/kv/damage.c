@@ -2,6 +2,8 @@
 /* A store whose file is damaged while it is open (E19), and the digests of stores (E21). */
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fiemap.h>
+#include <linux/fs.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -16,22 +18,31 @@
 #define KEYS		300
 #define PAGE		MIN((size_t)getpagesize(), 32 * KIB)
 
-/* A disk below the page cache, which only direct reads see. */
+/* A disk below the page cache, which only the scrub's own descriptor sees. */
 static struct {
 	int fd;
 	off64_t at;	/* of its bad byte, -1 = none */
 	int error;	/* 0 = that byte has a flipped bit */
+	bool has_extents;	/* as if the file were on a disk; tmpfs never evicts a page */
 } disk = { -1, -1 };
 
-/* The linker redirects these two. The files are on tmpfs, which may lack direct I/O. */
+/* The linker redirects these. The files are on tmpfs, and a scrub opens its file anew. */
 __typeof__(open64) __real_open64, __wrap_open64;
 __typeof__(pread64) __wrap_pread64;
+int __wrap_ioctl(int fd, unsigned long request, ...);
+
+int __wrap_ioctl(int fd, unsigned long request, ...)
+{
+	(void)fd;
+	errno = EOPNOTSUPP;
+	return request == FS_IOC_FIEMAP && disk.has_extents ? 0 : -1;
+}
 
 int __wrap_open64(const char *path, int flags, ...)
 {
-	const int fd = __real_open64(path, flags & ~O_DIRECT, 0600);
+	const int fd = __real_open64(path, flags, 0600);
 
-	if (flags & O_DIRECT)
+	if (strstr(path, "/proc/self/fd/"))
 		disk.fd = fd;
 	return fd;
 }
@@ -114,6 +125,7 @@ static struct replica *begin_with(uint32_t page_size)
 
 	replicas_close();
 	disk.at = -1;
+	disk.has_extents = false;
 	r = replica_open("a");
 	resize_pages(r, page_size);
 	fill(r);
@@ -519,12 +531,26 @@ static void e20_a_scrub_reads_below_the_page_cache(void)
 
 	disk.at = (off64_t)offset_of(r, "value of 150");
 	disk.error = ENOMEM;
-	check(scrub(r).outcome == SCRUB_INTACT && !disk_is_damaged(r->store->disk));
+	check(scrub(r).outcome == SCRUB_PARTIAL && !disk_is_damaged(r->store->disk));
 	for (disk.error = EIO; disk.error >= 0; disk.error -= EIO) {
 		result = scrub(r);
 		check(result.outcome == SCRUB_CACHED && result.digest == digest);
 	}
 	check(disk_is_damaged(r->store->disk) && !count_misreads(r));
+}
+
+static void e20_pages_that_stay_in_the_cache_are_not_called_intact(void)
+{
+	struct replica *r = begin();
+	const uint64_t digest = scrub(r).digest;
+	struct scrub_result result;
+
+	disk.has_extents = true;
+	result = scrub(r);
+	check(result.outcome == SCRUB_PARTIAL && result.digest == digest);
+	check(!disk_is_damaged(r->store->disk));
+	damage_value(r, "value of 007");
+	check(scrub(r).outcome == SCRUB_DAMAGED);
 }
 
 static void e20_a_bad_block_in_a_free_page_is_no_damage(void)
@@ -613,6 +639,7 @@ int main(void)
 	run(e19_a_copy_of_an_unreadable_file_fails);
 	run(e19_a_snapshot_shows_that_it_lacks_a_lease);
 	run(e20_a_scrub_reads_below_the_page_cache);
+	run(e20_pages_that_stay_in_the_cache_are_not_called_intact);
 	run(e20_a_bad_block_in_a_free_page_is_no_damage);
 	run(e20_a_cancelled_scrub_has_no_result);
 	run(e21_the_digest_does_not_depend_on_the_commits);
