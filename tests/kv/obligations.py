@@ -700,7 +700,7 @@ def e17_running_server_writes_a_damaged_position_again():
 HANGING_FLUSH = b"""
 #include <stdlib.h>
 #include <unistd.h>
-int fdatasync(int fd) { while (!access(getenv("HANG"), F_OK)) usleep(20000); return fsync(fd); }
+int fdatasync(int fd) { while (!truncate(getenv("HANG"), 1)) usleep(20000); return fsync(fd); }
 """
 
 
@@ -715,15 +715,18 @@ def e17_no_put_waits_for_a_flush_until_too_much_is_unflushed():
         wait_for(server.is_ready)
         health = server.rpc.channel.unary_stream("/grpc.health.v1.Health/Watch")(b"", 300)
         assert next(health) == b"\x08\x01"
+        # A commit, a scrub or a save that began within a Put would also count its first parts.
+        wait_for(lambda: server.metric("paxos_kv_scrubs_total") and durable_position(group))
         hang.touch()
+        server.call("LeaseGrant", TTL=3600)
+        wait_for(lambda: hang.stat().st_size)
         count, flushed = 0, group.prefix(1)
         while "not flushed" not in server.said():
             assert count < 70
             server.call("Put", key=b"%d" % count, value=bytes(1 << 20))
             count += 1
-        # A Put takes 1 MiB and 64 KiB. A commit, a scrub and a save each add up to 1 MiB, if they
-        # begin when only some parts of a value have arrived.
-        assert count >= 58, count
+        # A Put takes 1 MiB and 64 KiB.
+        assert count >= 60, count
         assert not server.is_ready()
         assert next(health) == b"\x08\x02"
         applied = Gateway(server.url).call("Status")["raftIndex"]
