@@ -748,6 +748,18 @@ enum paxosnl_status paxosnl_log_alive(struct paxosnl_log *log);
 enum paxosnl_status paxosnl_log_set_size(struct paxosnl_log *log, uint64_t bytes, int fd);
 
 /**
+ * paxosnl_log_rebuild_lacks - get the free bytes that the node's disk lacks for a rebuild
+ * @log: the handle, after paxosnl_log_set_size()
+ * @bytes: what "load" would write; this counts if the application's files are on that disk
+ *
+ * A rebuild stores a fetched snapshot in the node's directory. Ask before you give up a damaged
+ * state that is still of use.
+ *
+ * Return: 0 if the room suffices, or is not known.
+ */
+uint64_t paxosnl_log_rebuild_lacks(const struct paxosnl_log *log, uint64_t bytes);
+
+/**
  * enum paxosnl_scrub_result - what a scrub of the application's state has found
  * @PAXOSNL_SCRUB_NONE: no scrub has ended yet
  * @PAXOSNL_SCRUB_INTACT: no fault

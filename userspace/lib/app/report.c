@@ -322,6 +322,19 @@ enum paxosnl_status paxosnl_log_set_size(struct paxosnl_log *log, uint64_t bytes
 	return PAXOSNL_OK;
 }
 
+uint64_t paxosnl_log_rebuild_lacks(const struct paxosnl_log *log, uint64_t bytes)
+{
+	struct node_facts f = { .log_size = 0 };
+
+	if (!log->report || !log->reader)
+		return 0;
+	f.log_size = log->reader->st.group.log_size;
+	f.application.size = log->report->condition.vitals.size;
+	f.application.device = log->report->condition.vitals.device;
+	f.disk = space_read_disk(&log->reader->st, f.application.device);
+	return f.application.size ? node_rebuild_lacks(&f, MIN(bytes, INT64_MAX)) : 0;
+}
+
 /* A group that has started again has no request, and that is no reason for a scrub. */
 static void report_read_plan(struct paxosnl_log *log)
 {

@@ -102,3 +102,17 @@ bool node_save_is_blocked(const struct node_facts *f)
 {
 	return f->application.request.exists && node_room(f).store && node_save_lacks(f);
 }
+
+/*
+ * The fetched state replaces the snapshot, and the old store stays until the new one, of @store
+ * bytes, is whole.
+ */
+uint64_t node_rebuild_lacks(const struct node_facts *f, uint64_t store)
+{
+	const uint64_t size = f->application.size;
+	const struct room room = node_room(f);
+
+	if (f->disk.has_store)
+		return room_lacking(&room, store + size - MIN(f->disk.snapshot, size));
+	return room_lacking(&room, size);
+}

@@ -71,6 +71,7 @@ struct room node_room(const struct node_facts *f);
 bool node_may_drop_snapshot(const struct node_facts *f);
 uint64_t node_lacks_after_drop(const struct node_facts *f, uint64_t lacking);
 uint64_t node_save_lacks(const struct node_facts *f);
+uint64_t node_rebuild_lacks(const struct node_facts *f, uint64_t store);
 bool node_save_is_blocked(const struct node_facts *f);
 
 #endif /* PAXOSNL_NODE_H */

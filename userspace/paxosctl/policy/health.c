@@ -112,8 +112,10 @@ static void judge_state(const struct health_facts *f, const struct rebuild_view 
 	const uint32_t member = has_source ? f->rebuild.node : f->remedy.node;
 	/* The application has its state, and is about to report its position again. */
 	const bool returns = v->log.running && loss != STATE_OVERTAKEN;
+	/* It goes on with a bad state, which a stop would lose, and has a finding of its own. */
+	const bool keeps_bad = v->quarantine.state && f->node.application.alive.at && !v->wanted;
 
-	if (may_stay_passed(f, v))
+	if (may_stay_passed(f, v) || (loss == STATE_NOWHERE && keeps_bad))
 		return;
 	if (loss == STATE_ALONE)
 		warning(verdict, SYMPTOM_STATE_ALONE, 0);
@@ -192,20 +194,10 @@ static void judge_log_size(const struct health_facts *f, struct health_verdict *
 		warning(verdict, SYMPTOM_LOG_SHORT, needed);
 }
 
-/* The fetched state replaces the snapshot, and the old store stays until the new one is whole. */
-static uint64_t rebuild_lacks(const struct node_facts *f)
-{
-	const uint64_t size = f->application.size;
-	const struct room room = node_room(f);
-
-	if (f->disk.has_store)
-		return room_lacking(&room, 2 * size - MIN(f->disk.snapshot, size));
-	return room_lacking(&room, size);
-}
-
 static void judge_room_for_copies(const struct node_facts *f, struct health_verdict *verdict)
 {
-	const uint64_t save = node_save_lacks(f), rebuild = rebuild_lacks(f);
+	const uint64_t save = node_save_lacks(f);
+	const uint64_t rebuild = node_rebuild_lacks(f, f->application.size);
 
 	if (node_save_is_blocked(f))
 		fault(verdict, SYMPTOM_SAVE_ROOM, save);
