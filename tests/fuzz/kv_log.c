@@ -261,6 +261,11 @@ enum paxosnl_status paxosnl_log_set_size(struct paxosnl_log *log, uint64_t bytes
 	return PAXOSNL_OK;
 }
 
+uint64_t paxosnl_log_rebuild_lacks(const struct paxosnl_log *log, uint64_t bytes)
+{
+	return 0;
+}
+
 uint64_t paxosnl_log_lineage(const struct paxosnl_log *log)
 {
 	return 1;

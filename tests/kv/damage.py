@@ -7,6 +7,7 @@ import mmap
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import subprocess
@@ -498,6 +499,51 @@ def apply_meets_the_damage_first():
         is_repaired(group[2], group[1].contents())
 
 
+def two_damaged_stores_without_the_third_host_are_not_lost():
+    """The remedy of "state-lost" would stop both servers, which could not start again."""
+    with stocked() as (group, _):
+        group[3].stop()
+        group.stop(3)
+        for server in group[1], group[2]:
+            server.snapshot.unlink(missing_ok=True)
+            damage(server, text=name(200 * server.node))
+        assert not group[1].scrub()
+        for server in group[1], group[2]:
+            reports_damage(server)
+        time.sleep(WATCHED)
+        for server in group[1], group[2]:
+            assert not server.fault("no snapshot has"), server.health()
+            assert server.call("Range", key=name(1))["kvs"]
+
+
+def repair_waits_for_room_for_the_snapshot_and_the_store():
+    with tempfile.TemporaryDirectory() as home, contextlib.ExitStack() as undo:
+        def leave(free):
+            size = shutil.disk_usage(home).used + free
+            subprocess.run(["mount", "-o", f"remount,size={size}", home], check=True)
+
+        subprocess.run(["mount", "-t", "tmpfs", "none", home], check=True)
+        undo.callback(subprocess.run, ["umount", "--lazy", home])
+        with Hosts(2, HOURLY, home=home) as group:
+            one, two = group.servers
+            fill(one, KEYS, 60_000)
+            group.trim(1, 2)
+            for server in group.servers:
+                server.snapshot.unlink(missing_ok=True)
+            leave(90 << 20)
+            inodes = one.inodes()
+            damage(one)
+            assert not one.scrub()
+            text = wait_for(lambda: one.fault("cannot repair"))["fault"]
+            assert int(re.search(r"(\d+) more free bytes", text)[1]) > 20 << 20, text
+            time.sleep(WATCHED)
+            assert one.call("Range", key=name(1))["kvs"] and one.inodes() == inodes
+            leave(400 << 20)
+            one.scrub()
+            one.await_metric("store_repaired", 1)
+            assert one.call("Range", key=COLD)["kvs"] == two.call("Range", key=COLD)["kvs"]
+
+
 def start_on_a_damaged_file_waits_for_a_good_copy():
     with stocked() as (group, _):
         inodes = group[3].inodes()
@@ -668,6 +714,7 @@ def keep_serving(group, count):
     group[1].await_more("scrubs_total", 2)
     for server in group.servers:
         assert server.is_ready() and server.call("Range", key=COLD)["kvs"]
+        assert not server.answers("/health") and server.answers("/health?serializable=true")
         assert not server.metrics()["store_outvoted"] and not server.scrub()
         assert not server.call("Alarm").get("alarms")
     assert [server.inodes() for server in group.servers] == inodes
@@ -795,6 +842,129 @@ def outvoted_server_serves_again_when_the_majority_changes():
         assert group[2].contents() == group[3].contents() != wanted
 
 
+def name_winner(server):
+    return subprocess.run([server.program, "--winner", "demo"], env=server.group.env(server.node),
+                          capture_output=True, text=True, timeout=PATIENCE)
+
+
+def follow_remedies(group, winner):
+    """Do what health says, first on the host with the right store."""
+    assert "paxos-kv --winner demo" in wait_for(lambda: winner.fault("another store"))["remedy"]
+    done = name_winner(winner)
+    assert done.returncode == 0, done.stderr
+    for server in group.servers:
+        fault = wait_for(lambda: server is winner or server.answers("/health") or
+                         server.fault("does not serve, because a majority"))
+        if fault is not True:
+            assert "move its store.mdb away" in fault["remedy"]
+            replace_store(server)
+    group.await_health()
+    assert not any(server.data.joinpath("store.mdb.difference").exists()
+                   for server in group.servers)
+
+
+def is_held(server):
+    wait_for(lambda: server.fault("unconfirmed copy"))
+    serves_nothing(server)
+    assert not server.answers("/health")
+
+
+def trim_past(group, host, source):
+    """The host is down for a trim, and comes back when only "source" can give it a snapshot."""
+    host.stop()
+    group.stop(host.node)
+    group.trim(source.node)
+    group.act("start", host.node)
+    host.launch()
+
+
+def catch_up_keeps_its_side_of_a_tie_and_the_fault():
+    with stocked(interval=SHORTEST) as (group, _):
+        right, wrong, witness = group.servers
+        witness.stop()
+        forge(wrong)
+        wrong.start()
+        differs(right, 1)
+        inodes = right.inodes()
+        trim_past(group, right, wrong)
+        is_held(right)
+        assert inodes < right.inodes()
+        for server in right, wrong:
+            server.restart(signal.SIGKILL)
+        is_held(right)
+        differs(wrong, 1)
+        assert not wrong.answers("/health")
+        group.trim(wrong.node)
+        witness.launch()
+        is_held(witness)
+        follow_remedies(group, wrong)
+        assert inodes < right.inodes() and right.contents() == wrong.contents()
+
+
+def copy_breaks_no_tie():
+    with stocked(interval=SHORTEST) as (group, _):
+        wrong, right, late = group.servers
+        late.stop()
+        forge(wrong)
+        wrong.start()
+        differs(right, 1)
+        inodes = late.inodes()
+        group.stop(late.node)
+        group.trim(wrong.node, right.node)
+        right.stop()
+        group.stop(right.node)
+        group.act("start", late.node)
+        late.launch()
+        is_held(late)
+        assert inodes < late.inodes()
+        group.act("start", right.node)
+        right.start()
+        differs(right, 2)
+        right.await_more("scrubs_total", 2)
+        assert not any(server.metrics()["store_outvoted"] for server in group.servers)
+        follow_remedies(group, right)
+        for server in group.servers:
+            assert server.call("Range", key=COLD)["kvs"][0]["value"] == bytes(100)
+
+
+def outvoted_server_that_catches_up_keeps_its_store_and_the_fault():
+    with outvoted(SHORTEST) as (group, _):
+        one, two, _ = group.servers
+        inodes = two.inodes()
+        trim_past(group, two, one)
+        wait_for(lambda: two.fault("store.mdb.old"))
+        assert inodes < two.inodes() and two.answers("/health")
+        two.await_more("scrubs_total", 2)
+        differs(one, 1)
+        follow_remedies(group, two)
+
+
+def outvoted_store_can_be_named_the_winner():
+    with outvoted(HOURLY) as (group, wanted):
+        assert name_winner(group[2]).returncode == 0
+        for server in group[1], group[3]:
+            is_outvoted(server)
+        for server in group[1], group[3]:
+            replace_store(server)
+        group.await_health()
+        assert group[1].contents() == group[2].contents() != wanted
+        assert "no stores are known to differ" in name_winner(group[1]).stderr
+
+
+def scrub_ends_the_difference_with_a_retired_server():
+    with outvoted(HOURLY) as (group, _):
+        one, two, three = group.servers
+        two.stop()
+        one.restart(signal.SIGKILL)
+        differs(one, 1)
+        assert "does not answer" in name_winner(two).stderr
+        assert one.answers("/health") and one.scrub()
+        three.restart()
+        wait_for(lambda: one.works() and three.works())
+        two.launch()
+        differs(one, 1)
+
+
 ktap.run_together([
     save_has_no_gap, etcdctl_snapshot_has_no_gap, export_has_no_gap,
     import_refuses_a_store_with_a_gap, defragment_hides_no_gap,
@@ -815,4 +985,9 @@ ktap.run_together([
     remedy_of_an_outvoted_server_does_not_load_its_own_snapshot,
     outvoted_server_serves_again_when_all_agree,
     outvoted_server_serves_again_when_the_majority_changes,
+    catch_up_keeps_its_side_of_a_tie_and_the_fault, copy_breaks_no_tie,
+    outvoted_server_that_catches_up_keeps_its_store_and_the_fault,
+    outvoted_store_can_be_named_the_winner, scrub_ends_the_difference_with_a_retired_server,
+    two_damaged_stores_without_the_third_host_are_not_lost,
+    repair_waits_for_room_for_the_snapshot_and_the_store,
 ], jobs=3)

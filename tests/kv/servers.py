@@ -204,7 +204,7 @@ class Group:
 
     def trim(self, *nodes):
         """Write until these nodes have dropped each entry that any node has now."""
-        last = max(row["prefix"] for row in self.nodes())
+        last = max(row.get("prefix", 0) for row in self.nodes())
         deadline = time.monotonic() + PATIENCE
         while time.monotonic() < deadline:
             rows = self.nodes()

@@ -65,7 +65,7 @@ $(build)/kv_damage_test: override LDFLAGS += -Wl,--wrap=open64,--wrap=pread64,--
 $(build)/kv_damage_test: $(filter %/damage.o %/replica.o,$(kv_tests)) $(kv_store)
 	$(call say,CC)$(link) -o $@ $^ $(kv_libs)
 
-$(build)/kv_audit_test: $(filter %/audit.o,$(kv_tests) $(kv_store))
+$(build)/kv_audit_test: $(filter %/audit.o %/difference.o,$(kv_tests) $(kv_store))
 	$(call say,CC)$(link) -o $@ $^
 
 .PHONY: install-kv

@@ -240,6 +240,9 @@ int main(int argc, char **argv)
 	case RESET_ROOT:
 		admin_reset_root(options.server.group, options.to.password_file);
 		break;
+	case WINNER:
+		admin_name_winner(options.server.group);
+		break;
 	case DROP_IMPORT:
 		admin_drop_import(&options.to);
 		break;

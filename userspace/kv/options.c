@@ -24,6 +24,7 @@ static const char usage[] =
 	"       paxos-kv --export URL [--lower-revision] [TARGET] [CLIENT]\n"
 	"       paxos-kv --check FILE [--skip-hash-check]\n"
 	"       paxos-kv --reset-root GROUP [--password-file FILE]\n"
+	"       paxos-kv --winner GROUP\n"
 	"       paxos-kv --keep-ports GROUP\n"
 	"\n"
 	"Serve etcd's v3 API from a group, or send a command to a running server.\n"
@@ -61,7 +62,7 @@ enum id {
 	O_TO_CERT, O_TO_KEY, O_TO_CA, O_TO_USER, O_TO_PASSWORD, O_SKIP_HASH,
 	O_LOWER_REVISION,
 	O_SET, O_SHOW, O_IMPORT, O_DROP_IMPORT, O_EXPORT, O_RESET_ROOT, O_CHECK, O_KEEP_PORTS,
-	O_HELP, O_VERSION, OPTIONS,
+	O_WINNER, O_HELP, O_VERSION, OPTIONS,
 };
 
 static const struct {
@@ -107,6 +108,7 @@ static const struct {
 	[O_RESET_ROOT] = { "reset-root", true, RESET_ROOT },
 	[O_CHECK] = { "check", true, CHECK },
 	[O_KEEP_PORTS] = { "keep-ports", true, KEEP_PORTS },
+	[O_WINNER] = { "winner", true, WINNER },
 	[O_HELP] = { "help" },
 	[O_VERSION] = { "version" },
 };
@@ -308,8 +310,8 @@ void options_parse(struct options *o, int argc, char **argv)
 		o->server.group = argv[optind];
 		return parse_server(o, given);
 	}
-	if (o->task == KEEP_PORTS) {
-		o->server.group = given[O_KEEP_PORTS];
+	if (o->task == KEEP_PORTS || o->task == WINNER) {
+		o->server.group = given[O_KEEP_PORTS] ? : given[O_WINNER];
 		return;
 	}
 	o->file.skips_hash = given[O_SKIP_HASH];

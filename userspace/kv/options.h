@@ -9,7 +9,7 @@
 /* Bits, so that an option can belong to several. */
 enum command {
 	SERVE = 1, SET = 2, SHOW = 4, IMPORT = 8, DROP_IMPORT = 16, RESET_ROOT = 32, CHECK = 64,
-	EXPORT = 128, KEEP_PORTS = 256,
+	EXPORT = 128, KEEP_PORTS = 256, WINNER = 512,
 };
 
 struct options {

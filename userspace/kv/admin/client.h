@@ -182,6 +182,7 @@ void import_add_key(struct import *i, struct bytes encoded);
 void import_end(struct import *i);
 void admin_set(const struct endpoint *to, const Kv__Settings *settings);
 void admin_show(const struct endpoint *to);
+void admin_name_winner(const char *group);
 void admin_import(const struct endpoint *from, const struct endpoint *to);
 void admin_import_file(const struct source_file *file, const struct endpoint *to);
 void admin_drop_import(const struct endpoint *to);

@@ -53,6 +53,8 @@ struct reading {
 	struct store *store;	/* NULL = the source is not valid */
 	int lack;		/* or, unless this is 0, there is no room */
 	bool is_invalid;	/* the source is proved damaged */
+	const struct difference *record;	/* of the store from @snapshot */
+	bool keeps;		/* the earlier file */
 };
 
 static char *directory_path(void)
@@ -437,8 +439,11 @@ static void move_aside(bool is_damaged)
 	free(path);
 }
 
-/* After a crash between the two renames, the store is missing and is built again. */
-static void install(const char *path)
+/*
+ * After a crash between the two renames, the store is missing and is built again. So no crash
+ * leaves a side of a difference with the @record of its successor, which is NULL for no change.
+ */
+static void install(const char *path, const struct difference *record)
 {
 	const bool is_copy = path == paths[PACKED];
 	const bool repairs = is_copy ? packing.repairs : files_are_repairing();
@@ -448,6 +453,9 @@ static void install(const char *path)
 	if (keep || repairs || presence_of(paths[STORE], &own) == FILE_REPLACED)
 		move_aside(repairs);
 	keep = false;
+	/* The next tick tries again. */
+	if (record)
+		marks_set_difference(record);
 	if (stat(path, &own) || rename(path, paths[STORE]))
 		die(EXIT_FAILED, "cannot rename %s to %s: %m", path, paths[STORE]);
 	flush_directory(directory);
@@ -461,7 +469,7 @@ bool files_write(void)
 	if (!disk_write(server.store->disk))
 		return false;
 	if (!committed.instance)
-		install(paths[NEW]);
+		install(paths[NEW], NULL);
 	return true;
 }
 
@@ -504,7 +512,7 @@ void files_pack(void)
 		packing.copy.failure = ESTALE;
 		pack_close(&packing.copy);
 	} else if (packing.copy.complete) {
-		install(paths[PACKED]);
+		install(paths[PACKED], NULL);
 	}
 }
 
@@ -630,18 +638,19 @@ static void *read_snapshot(void *reading)
 		unlink(paths[LOADED]);
 		return NULL;
 	}
-	keep |= is_lost_by(r->store) || server.is_outvoted;
+	keep |= is_lost_by(r->store) || server.is_outvoted || r->keeps;
 	if (disk_is_damaged(server.store->disk))
 		__atomic_store_n(&is_repairing, true, __ATOMIC_RELAXED);
 	unlink(paths[NEW]);
 	keep |= disk_is_overwritten(server.store->disk);
-	install(paths[LOADED]);
+	install(paths[LOADED], r->record);
 	return NULL;
 }
 
-enum load_result files_load(FILE *snapshot, struct position at)
+enum load_result files_load(FILE *snapshot, struct position at, const struct difference *record,
+			    bool keeps)
 {
-	struct reading r = { snapshot, at };
+	struct reading r = { snapshot, at, .record = record, .keeps = keeps };
 
 	if (!directory_is_own())
 		die(EXIT_FAILED, "cannot load a snapshot: %s is deleted or replaced",

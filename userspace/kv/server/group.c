@@ -19,6 +19,8 @@ static struct paxosnl_log *waiting;	/* reports health while the store has no roo
 static bool readable;
 static struct position position;	/* of the store in memory */
 static struct frozen *frozen;
+static uint8_t frozen_record[DIFFERENCE_SIZE];
+static bool has_frozen_record;
 static uint64_t commit_at, reopen_at;
 static uint64_t term_cluster;		/* the cluster of server.term */
 static uint64_t checked_members;	/* those at the last look for removed hosts */
@@ -125,6 +127,7 @@ static int freeze(int fd, void *data)
 	(void)data;
 	if (files_are_quarantined())
 		return -1;
+	has_frozen_record = scrub_freeze(frozen_record);
 	frozen = store_freeze(server.store);
 	if (!frozen) {
 		commit_end();
@@ -136,7 +139,11 @@ static int freeze(int fd, void *data)
 static int save(FILE *file, void *data)
 {
 	(void)data;
-	return disk_save(frozen, file);
+	if (disk_save(frozen, file))
+		return -1;
+	if (!has_frozen_record)
+		return 0;
+	return fwrite(frozen_record, sizeof(frozen_record), 1, file) && !fflush(file) ? 0 : -1;
 }
 
 /* E8 */
@@ -148,12 +155,11 @@ static int load(FILE *file, void *data)
 	enum load_result result;
 
 	(void)data;
-	rewind(file);
 	scrub_stop();
 	commit_end();
 	if (!load_begin((uint64_t)size))
 		return -ENOSPC;
-	result = files_load(file, log_position());
+	result = scrub_load(file, log_position());
 	if (!load_end())
 		return -ENOSPC;
 	if (result == LOAD_INVALID)
@@ -401,7 +407,7 @@ static void decide_serving(void)
 	    announcing != ERRAND_BUSY)
 		announce();
 	server.is_current = complete && server.term;
-	server.serving = server.is_current && !server.is_outvoted;
+	server.serving = server.is_current && !server.refusal;
 	if (!server.serving || was_serving)
 		return;
 	say("serving %s at revision %" PRId64, server.options.group, state->revision);
@@ -538,8 +544,8 @@ const char *group_trouble(void)
 		return "the server is loading its store";
 	if (waiting)
 		return files_lack();
-	if (server.is_outvoted)
-		return error_text(ERR_OUTVOTED);
+	if (server.refusal)
+		return error_text(server.refusal);
 	if (stalled)
 		return stalled;
 	if (server.paused)

@@ -126,3 +126,31 @@ const char *load_coming_shortage(void)
 	}
 	return shortage;
 }
+
+/* E20: a repair also fetches a snapshot, and its store may take as many pages as the old one. */
+static const char *find_repair_shortage(void)
+{
+	const struct disk *d = server.store->disk;
+	const uint64_t pages = disk_size(d) - MIN(disk_free_bytes(d), disk_size(d));
+	const uint64_t store = MAX((uint64_t)store_used(server.store), pages);
+	const uint64_t more = server.log ? paxosnl_log_rebuild_lacks(server.log, store) : 0;
+	static char text[80];
+
+	if (more <= lacking(store))
+		return shortage_of(store);
+	snprintf(text, sizeof(text), "%" PRIu64 " more free bytes on the disk of the node's snapshots",
+		 more);
+	return text;
+}
+
+const char *load_repair_shortage(void)
+{
+	static const char *shortage;
+	static uint64_t next;
+
+	if (server.now >= next) {
+		next = server.now + SECOND;
+		shortage = find_repair_shortage();
+	}
+	return shortage;
+}

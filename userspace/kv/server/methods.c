@@ -448,8 +448,8 @@ static void dispatch(struct call *call, struct arena *arena, const void *request
 {
 	const read_cb checked = way == BY_LOG ? submit_checked : serve_checked;
 
-	if (server.is_outvoted && way != WITHOUT_STORE)
-		call_fail(call, ERR_OUTVOTED);
+	if (server.refusal && way != WITHOUT_STORE)
+		call_fail(call, server.refusal);
 	else if (way == AFTER_BARRIER || is_in_doubt(call, request, way))
 		read_add(call, arena, request, true, checked, NULL);
 	else if (way == AT_ONCE)

@@ -193,7 +193,7 @@ static void add_scrubs(struct buffer *b)
 	gauge(b, "paxos_kv_replicas_differing", (int64_t)c->differing,
 	      "Other servers whose store differs from this one.");
 	gauge(b, "paxos_kv_store_outvoted", server.is_outvoted,
-	      "1 if a majority of the voters has another store.");
+	      "1 if a majority of the voters or the winner has another store.");
 	gauge(b, "paxos_kv_store_damaged", scrub_finds_damage(),
 	      "1 while the store's file is damaged.");
 	gauge(b, "paxos_kv_store_repaired", !!scrub_name_repaired(),

@@ -57,6 +57,8 @@ static void send_health(struct call *call, const char *failure)
 		reason = STALLED;
 	if (!reason && scrub_finds_damage() && !has_parameter(call, "serializable", "true"))
 		reason = DAMAGED_FILE;
+	if (!reason && scrub_doubts_store() && !has_parameter(call, "serializable", "true"))
+		reason = "the servers' stores differ, and this one is not confirmed";
 	if (!reason && certificate_validity() == CERTIFICATE_INVALID &&
 	    !has_parameter(call, "exclude", "CERTIFICATE"))
 		reason = "ALARM CERTIFICATE: it has expired, or is not valid yet";

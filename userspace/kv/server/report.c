@@ -7,12 +7,14 @@
 #define WAIT	"wait, and mend any other fault; the server's log has the details"
 #define FREE	"free space on that file system"
 #define RENEW	RENEW_CERTIFICATE "; if the server does not take them, its log says why"
+#define GROUP	"GROUP"	/* a remedy gets the name of the group in its place */
+#define CHOOSE	"choose the right store as in admin/etcd.rst#stores-that-differ, and run \"paxos-kv --winner GROUP\" on its host"
 
 enum state {
 	WORKS, IMPORTING, NOT_READY, LEADERLESS, STALL, CORRUPT, FULL, SHORT_OF_ROOM,
 	DELETED, REPLACED, NO_ROOM, NO_ROOM_TO_LOAD, NO_ROOM_TO_REBUILD, OUT_OF_DATE, NEAR_EXPIRY,
 	DAMAGED, REBUILDING, VERIFYING, OUTVOTED, DIFFERENT, ORPHAN, REPAIRED, UNCOMPARED,
-	OVERDUE, UNREAD, CROWDED,
+	OVERDUE, UNREAD, CROWDED, TIED, HELD, DISPLACED, NO_ROOM_TO_REPAIR,
 };
 
 static const struct {
@@ -47,6 +49,10 @@ static const struct {
 	[DAMAGED] = { PAXOSNL_HEALTH_FAULT, "has a damaged store.mdb in ",
 		"wait: the server repairs the file when another server's copy has passed a scrub; if no other server runs, start one; if all are damaged, do not restart them before you have read admin/etcd.rst#a-damaged-store"
 	},
+	[NO_ROOM_TO_REPAIR] = { PAXOSNL_HEALTH_FAULT,
+		"has a damaged store.mdb, and goes on serving, but cannot repair it without ",
+		"do not restart the server; " FREE ", and run \"paxosctl group scrub " GROUP "\""
+	},
 	[REBUILDING] = { PAXOSNL_HEALTH_FAULT,
 		"does not serve until an intact copy has replaced the damaged store.mdb in ",
 		"wait; if this lasts, start the other servers, or see admin/etcd.rst#a-damaged-store"
@@ -55,11 +61,22 @@ static const struct {
 		"wait until its scrub has ended"
 	},
 	[OUTVOTED] = { PAXOSNL_HEALTH_FAULT,
-		"does not serve, because a majority of the voters has another store than that in ",
-		"if the majority is right, stop this server, move its store.mdb away, start it, and run \"paxosctl group scrub\"; the journal stays; otherwise see admin/etcd.rst#stores-that-differ"
+		"does not serve, because a majority of the voters or the winner has another store than that in ",
+		"if that store is right, stop this server, move its store.mdb away, start it, and run \"paxosctl group scrub\"; the journal stays; otherwise see admin/etcd.rst#stores-that-differ"
 	},
 	[DIFFERENT] = { PAXOSNL_HEALTH_FAULT, "has another store than ",
-		"follow the remedy on the host whose server is outvoted; if none is, see admin/etcd.rst#stores-that-differ"
+		"follow the remedy on that host; if its server is stopped for good, run \"paxosctl group scrub\" here; see admin/etcd.rst#stores-that-differ"
+	},
+	[TIED] = { PAXOSNL_HEALTH_FAULT, "is not confirmed, and has another store than ",
+		"start each server, and wait for its scrub; if this lasts, " CHOOSE
+	},
+	[HELD] = { PAXOSNL_HEALTH_FAULT,
+		"does not serve, because a server may have another store than the unconfirmed copy in ",
+		"start each server, and wait for its scrub; if this lasts, " CHOOSE
+	},
+	[DISPLACED] = { PAXOSNL_HEALTH_FAULT,
+		"had another store than the copy by which it has caught up, and keeps that as store.mdb.old* in ",
+		CHOOSE
 	},
 	[ORPHAN] = { PAXOSNL_HEALTH_FAULT,
 		"lacks the lease of a key, so no host can be rebuilt from it",
@@ -137,6 +154,11 @@ static enum state state_of(const char *trouble)
 		return NO_ROOM_TO_LOAD;
 	if (server.is_outvoted)
 		return OUTVOTED;
+	if (server.refusal && server.is_current && !scrub_finds_damage())
+		return HELD;
+	if (scrub_finds_damage() && !files_are_repairing() && !files_are_packing() &&
+	    load_repair_shortage())
+		return NO_ROOM_TO_REPAIR;
 	if (scrub_finds_damage() && !(files_are_repairing() && files_lack()))
 		return files_are_repairing() ? REBUILDING : DAMAGED;
 	if (files_presence() != FILE_PRESENT)
@@ -149,6 +171,10 @@ static enum state state_of(const char *trouble)
 		return LEADERLESS;
 	if (stall_is_seen())
 		return STALL;
+	if (scrub_finds_displaced())
+		return DISPLACED;
+	if (scrub_doubts_store())
+		return TIED;
 	if (server.counts.differing)
 		return DIFFERENT;
 	if (server.store && server.store->orphan.revision)
@@ -195,9 +221,12 @@ static const char *detail_of(enum state state, const char *trouble)
 	case UNREAD:
 	case REBUILDING:
 	case OUTVOTED:
+	case HELD:
+	case DISPLACED:
 		return files_directory_path();
 	case DIFFERENT:
-		return scrub_name_differing();
+	case TIED:
+		return scrub_name_differing() ? : "an earlier member";
 	case UNCOMPARED:
 		return scrub_name_uncompared();
 	case REPAIRED:
@@ -208,6 +237,8 @@ static const char *detail_of(enum state state, const char *trouble)
 		return load_shortage();
 	case NO_ROOM_TO_REBUILD:
 		return load_coming_shortage();
+	case NO_ROOM_TO_REPAIR:
+		return load_repair_shortage();
 	case OUT_OF_DATE:
 	case NEAR_EXPIRY:
 		return certificate_notice();
@@ -223,6 +254,18 @@ static void mention(char text[PAXOSNL_REPORT_MAX + 1], enum state also, const ch
 	if (also != WORKS)
 		snprintf(text + used, PAXOSNL_REPORT_MAX + 1 - used, "; it also %s%s",
 			 reports[also].text, detail_of(also, trouble) ? : "");
+}
+
+static const char *remedy_of(enum state state)
+{
+	const char *remedy = reports[state].remedy, *name = remedy ? strstr(remedy, GROUP) : NULL;
+	static char text[PAXOSNL_REPORT_MAX + 1];
+
+	if (!name)
+		return remedy;
+	snprintf(text, sizeof(text), "%.*s%s%s", (int)(name - remedy), remedy, server.options.group,
+		 name + strlen(GROUP));
+	return text;
 }
 
 void report_health(const char *trouble, bool only_news)
@@ -246,6 +289,6 @@ void report_health(const char *trouble, bool only_news)
 		mention(text, UNCOMPARED, trouble);
 	if (state != CROWDED)
 		mention(text, state_of_seats(), trouble);
-	if (paxosnl_log_report(server.log, reports[state].level, text, reports[state].remedy))
+	if (paxosnl_log_report(server.log, reports[state].level, text, remedy_of(state)))
 		group_complain(paxosnl_log_error(server.log));
 }

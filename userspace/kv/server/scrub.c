@@ -59,10 +59,11 @@ static struct audit_view look(void)
 		.now = server.now, .interval = plan.interval * 1000, .node = server.info.node,
 		.members = server.info.members, .voters = server.info.voters,
 		.servers = servers_below(server.store, FORMAT_RETIRED) & server.info.members,
+		.recovery = server.store->state.recovery,
 		.size = (uint64_t)store_used(server.store), .is_live = server.is_current,
 		.may_submit = server.is_current && !is_submitting && reads_silence() < SECOND,
 		.is_damaged = is_damaged(), .can_give = !server.store->orphan.revision,
-		.can_rebuild = is_damaged() && !is_rewriting() && !load_coming_shortage(),
+		.can_rebuild = is_damaged() && !is_rewriting() && !load_repair_shortage(),
 	};
 }
 
@@ -126,11 +127,49 @@ static void mark_outvoted(void)
 		group_complain("cannot note in the data directory that the store is outvoted");
 }
 
-/* E21: no call gets another byte of an outvoted store. */
+static uint64_t own_bit(void)
+{
+	return 1ULL << (server.info.node - 1);
+}
+
+/* E21, E22: no call gets another byte of an outvoted store, or of a copy that may be wrong. */
+static void follow_refusal(void)
+{
+	const bool is_held = difference_holds(&audit.difference, own_bit());
+	const enum error before = server.refusal;
+
+	server.refusal = server.is_outvoted ? ERR_OUTVOTED : is_held ? ERR_HELD : ERR_NONE;
+	if (!server.refusal || server.refusal == before)
+		return;
+	if (server.refusal == ERR_HELD)
+		say("%s: the store was copied while stores differ, and serves when it is confirmed",
+		    server.options.group);
+	server.serving = false;
+	calls_fail(server.refusal);
+	watches_end();
+}
+
+static void follow_outvoted(void)
+{
+	if (audit.is_outvoted == server.is_outvoted)
+		return;
+	server.is_outvoted = audit.is_outvoted;
+	say("%s: %s", server.options.group, server.is_outvoted ?
+	    "a majority of the voters or the winner has another store, so this server stops serving" :
+	    "the store is no longer outvoted");
+	if (!server.is_outvoted)
+		return marks_clear_outvoted();
+	mark_outvoted();
+	files_quarantine();
+}
+
+/* E24: the record is stored before a commit passes the entries that it comes from. */
 static void follow_verdict(const struct audit_view *v)
 {
 	const char *group = server.options.group;
-	const uint64_t differing = audit_differing(&audit, v);
+	/* The log may have a difference that has ended long ago. */
+	const uint64_t differing = v->is_live || server.refusal ? audit_differing(&audit, v) :
+								  told.differing;
 	const bool is_news = differing != told.differing;
 
 	told.differing = differing;
@@ -140,19 +179,10 @@ static void follow_verdict(const struct audit_view *v)
 	if (audit.agreed_at != told.agreed_at)
 		server.counts.agreed_at = clock_real();
 	told.agreed_at = audit.agreed_at;
-	if (audit.is_outvoted == server.is_outvoted)
-		return;
-	server.is_outvoted = audit.is_outvoted;
-	say("%s: %s", group, server.is_outvoted ?
-	    "a majority of the voters has another store, so this server stops serving" :
-	    "a majority of the voters has the same store again");
-	if (!server.is_outvoted)
-		return marks_clear_outvoted();
-	server.serving = false;
-	calls_fail(ERR_OUTVOTED);
-	watches_end();
-	mark_outvoted();
-	files_quarantine();
+	if (!marks_set_difference(&audit.difference) && audit.difference.parties)
+		group_complain("cannot note in the data directory that the stores differ");
+	follow_outvoted();
+	follow_refusal();
 }
 
 /* A wrong number in the list of free pages makes a commit write beyond the largest file. */
@@ -201,7 +231,7 @@ static enum paxosnl_scrub_result result_of_last(uint64_t silent)
 {
 	if (scrub_finds_damage())
 		return PAXOSNL_SCRUB_DAMAGED;
-	if (server.is_outvoted || told.differing)
+	if (scrub_doubts_store() || told.differing)
 		return PAXOSNL_SCRUB_DIFFERS;
 	return last.has_passed && !silent ? PAXOSNL_SCRUB_INTACT : PAXOSNL_SCRUB_SKIPPED;
 }
@@ -209,12 +239,17 @@ static enum paxosnl_scrub_result result_of_last(uint64_t silent)
 static void report_last(void)
 {
 	const struct audit_view v = look();
-	const uint64_t silent = audit_uncompared(&audit, &v);
+	const bool ends_request = is_awaited && last.request == requested;
+	uint64_t silent;
 
+	if (ends_request)
+		audit_end_request(&audit, &v);
+	follow_verdict(&v);
+	silent = audit_uncompared(&audit, &v);
 	last.is_unreported = false;
 	plan.served = last.request;
 	plan.result = result_of_last(silent);
-	if (is_awaited && last.request == requested) {
+	if (ends_request) {
 		is_awaited = false;
 		uncompared = last.has_passed ? silent : 0;
 	}
@@ -350,10 +385,69 @@ void scrub_detach(void)
 	is_submitting = false;
 }
 
+/*
+ * E25: a store is missing because the operator has moved it away or replaced its log, unless it is
+ * damaged. The snapshot or the log that the next store comes from tells of the difference again.
+ */
+static void find_difference(void)
+{
+	struct difference *d = &audit.difference;
+	static bool is_read;
+
+	if (!is_read)
+		*d = marks_get_difference();
+	is_read = true;
+	if (files_position().instance)
+		return;
+	if (files_are_repairing())
+		d->standing &= ~IS_CONFIRMED;
+	else if (d->parties || d->standing & HAS_YIELDED || marks_say_outvoted())
+		*d = (struct difference){ .standing = HAS_YIELDED };
+	else
+		*d = (struct difference){ 0 };
+}
+
+enum load_result scrub_load(FILE *snapshot, struct position at)
+{
+	const bool has_store = files_position().instance || files_are_repairing();
+	struct difference source = { 0 }, next = audit.difference;
+	uint8_t record[DIFFERENCE_SIZE];
+	enum load_result result;
+	bool keeps;
+
+	if (fseeko(snapshot, -DIFFERENCE_SIZE, SEEK_END) ||
+	    !fread(record, sizeof(record), 1, snapshot) || !difference_decode(&source, record))
+		source = (struct difference){ 0 };
+	rewind(snapshot);
+	keeps = difference_take_copy(&next, own_bit(), &source, at.instance, has_store);
+	result = files_load(snapshot, at, &next, keeps);
+	if (result == LOAD_DONE)
+		audit.difference = next;
+	return result;
+}
+
+/* Release 0.8 would reject the snapshot as damaged. */
+bool scrub_freeze(uint8_t record[DIFFERENCE_SIZE])
+{
+	difference_encode(&audit.difference, record);
+	return audit.difference.parties && !servers_below(server.store, FORMAT_CLIENT_COMPACTION);
+}
+
+bool scrub_doubts_store(void)
+{
+	return server.store && difference_doubts(&audit.difference, own_bit());
+}
+
+bool scrub_finds_displaced(void)
+{
+	return audit.difference.standing & IS_DISPLACED;
+}
+
 void scrub_begin(void)
 {
 	const struct audit_view v = look();
 
+	find_difference();
 	server.is_outvoted = files_position().instance && marks_say_outvoted();
 	if (server.is_outvoted)
 		say("%s: the store is outvoted, and serves when a majority of the voters agrees with it",
@@ -361,6 +455,7 @@ void scrub_begin(void)
 	if (server.store->orphan.revision)
 		name_key("the store lacks the lease of", server.store->orphan);
 	audit_begin(&audit, &v, server.is_outvoted);
+	follow_refusal();
 	if (files_are_repairing())
 		audit_note_rebuild(&audit);
 	is_unverified |= files_are_repairing();

@@ -10,6 +10,7 @@
 #include <paxosnl.h>
 
 #include "net/call.h"
+#include "store/difference.h"
 #include "store/store.h"
 #include "util/histogram.h"
 #include "util/password.h"
@@ -55,7 +56,8 @@ struct server {
 	uint64_t now;			/* at the end of the last wait */
 	bool caught_up;			/* a barrier has shown that the store is of this log */
 	bool is_current;		/* and the store has this server, and the last recovery */
-	bool is_outvoted;		/* a majority of the voters has another store (E21) */
+	bool is_outvoted;		/* the right store is another one (E21) */
+	enum error refusal;		/* why the store may not be served, 0 = it may */
 	bool serving;			/* reads may see the store */
 	bool paused;			/* too many changes are not flushed */
 	bool loading;			/* this turn is one of @meanwhile */
@@ -72,6 +74,9 @@ struct server {
 	char complaint[512];		/* the last one about the group */
 	uint64_t complained_at;
 };
+
+/* LOAD_INVALID: no intact store can have given this snapshot. */
+enum load_result { LOAD_DONE, LOAD_FAILED, LOAD_INVALID };
 
 /* state.c */
 extern struct server server;
@@ -104,6 +109,14 @@ void report_health(const char *trouble, bool only_news);
 /* scrub.c */
 /* The server has another store, and scrub_stop() has preceded that. */
 void scrub_begin(void);
+/* Like files_load(), with the record of a difference at the end of the snapshot. */
+[[nodiscard]] enum load_result scrub_load(FILE *snapshot, struct position at);
+/* Gets the record for the end of a snapshot. Returns false if that gets none. */
+bool scrub_freeze(uint8_t record[DIFFERENCE_SIZE]);
+/* E22: a difference is open, and the store is not confirmed. */
+bool scrub_doubts_store(void);
+/* The store is a copy that has replaced a side of the open difference. */
+bool scrub_finds_displaced(void);
 /* Takes an entry for which value_is_audit(), after the store. */
 void scrub_apply(uint64_t instance, struct bytes value);
 void scrub_tick(void);
@@ -195,9 +208,9 @@ bool files_are_repairing(void);
 /* The store is damaged or outvoted, so it has no position and is not saved. */
 bool files_are_quarantined(void);
 void files_quarantine(void);
-/* LOAD_INVALID: no intact store can have given this snapshot. */
-enum load_result { LOAD_DONE, LOAD_FAILED, LOAD_INVALID };
-[[nodiscard]] enum load_result files_load(FILE *snapshot, struct position at);
+/* @record is stored with the new store. With @keeps, the earlier file stays under another name. */
+[[nodiscard]] enum load_result files_load(FILE *snapshot, struct position at,
+					  const struct difference *record, bool keeps);
 const char *files_directory_path(void);
 /* The store's file, as the next start would find it. */
 enum presence { FILE_PRESENT, FILE_DELETED, FILE_REPLACED };
@@ -216,6 +229,9 @@ void marks_set_directory(int fd);
 bool marks_say_outvoted(void);
 /* Returns false if the mark cannot be written. */
 [[nodiscard]] bool marks_set_outvoted(void);
+struct difference marks_get_difference(void);
+/* Returns false if the record cannot be written. It is for the thread that has the files. */
+bool marks_set_difference(const struct difference *d);
 /* These two are for any thread. @kept is the new path of the damaged file, NULL = it is gone. */
 void marks_clear_outvoted(void);
 void marks_note_repair(const char *kept);
@@ -234,6 +250,8 @@ bool load_has_advanced(void);
 /* The room that the last load has lacked, and that one would lack now; NULL = none. */
 const char *load_shortage(void);
 const char *load_coming_shortage(void);
+/* Likewise, before a damaged store is given up. */
+const char *load_repair_shortage(void);
 
 /* upgrade.c */
 /* A client's Compact is about to be submitted. */

@@ -12,15 +12,17 @@
 #define STALE_MIN	(3600 * SECOND)
 #define CLAIM_TIME	(60 * SECOND)	/* and a second for each CLAIM_RATE bytes */
 #define CLAIM_RATE	(10 * MIB)
+#define SHORT_SIZE	(VALUE_HEAD + 19)	/* of a value of release 0.8 */
 
-enum verb { ASK = 1, TELL, CLAIM };
+enum verb { ASK = 1, TELL, CLAIM, NEWS, NAME, REPLY };
 enum flag { IS_URGENT = 1, HAS_DIGEST = 2, IS_SOURCE = 4 };
 
 struct message {
 	unsigned int node;
 	uint8_t verb, flags, method;
 	uint64_t instance;	/* of the round; 0 in a CLAIM that is only a notice */
-	uint64_t digest;
+	uint64_t digest;	/* in a NEWS, the parties */
+	uint64_t right, retired;
 };
 
 static uint64_t bit_of(unsigned int node)
@@ -35,6 +37,8 @@ static void encode(uint8_t value[AUDIT_SIZE], struct message m)
 	memcpy(value, head, sizeof(head));
 	number_put(value + sizeof(head), m.instance, 8);
 	number_put(value + sizeof(head) + 8, m.digest, 8);
+	number_put(value + SHORT_SIZE, m.right, 8);
+	number_put(value + SHORT_SIZE + 8, m.retired, 8);
 }
 
 /* A later release may append fields. */
@@ -42,17 +46,34 @@ static bool decode(struct bytes value, struct message *m)
 {
 	const uint8_t *b = value.data;
 
-	if (value.length < AUDIT_SIZE || !b[2] || b[2] > NODES_MAX)
+	if (value.length < SHORT_SIZE || !b[2] || b[2] > NODES_MAX)
 		return false;
 	*m = (struct message){
 		b[2], b[3], b[4], b[5], number_get(b + 6, 8), number_get(b + 14, 8),
 	};
+	if (value.length < AUDIT_SIZE)
+		return m->verb != NEWS;
+	m->right = number_get(b + SHORT_SIZE, 8);
+	m->retired = number_get(b + SHORT_SIZE + 8, 8);
 	return true;
 }
 
 static void want(struct audit *a, uint64_t time)
 {
 	a->wanted_at = MIN(a->wanted_at ? : time, time);
+}
+
+/* An outvoted store is a party, even if the record is lost or the news is of other stores. */
+static void note_outvoted(struct audit *a, const struct audit_view *v)
+{
+	struct difference *d = &a->difference;
+	const uint64_t self = bit_of(v->node);
+
+	if (!a->is_outvoted)
+		return;
+	d->parties |= self;
+	d->right = d->right & ~self ? : v->servers & ~d->parties;
+	d->standing &= ~IS_CONFIRMED;
 }
 
 /*
@@ -64,12 +85,13 @@ void audit_begin(struct audit *a, const struct audit_view *v, bool is_outvoted)
 	struct audit next = {
 		.active_at = v->now, .heard_at = v->now, .begun_at = v->now, .is_new = true,
 		.is_requested = a->is_requested, .is_outvoted = is_outvoted,
-		.agreed_at = a->agreed_at,
+		.agreed_at = a->agreed_at, .difference = a->difference, .owes_news = a->owes_news,
 	};
 
 	memcpy(next.rebuilds_until, a->rebuilds_until, sizeof(next.rebuilds_until));
 	*a = next;
-	if (is_outvoted || a->is_requested)
+	note_outvoted(a, v);
+	if (audit_is_doubted(a, v) || a->is_requested)
 		want(a, v->now);
 }
 
@@ -113,47 +135,104 @@ static bool is_majority(const struct audit_view *v, uint64_t nodes)
 	return 2 * __builtin_popcountll(nodes & v->voters) > __builtin_popcountll(v->voters);
 }
 
-/* Does a majority of the voters have one digest among @nodes? */
-static bool has_majority(const struct round *r, const struct audit_view *v, uint64_t nodes)
+/* Returns those of @nodes that have one of these bits in their standing. */
+static uint64_t nodes_that(const struct round *r, uint64_t nodes, unsigned int standing)
 {
 	unsigned int node;
 
 	for (node = 1; node <= NODES_MAX; node++)
-		if (nodes & r->with_digest & bit_of(node) &&
-		    is_majority(v, nodes_with(r, nodes, r->digests[node - 1])))
-			return true;
-	return false;
+		if (!(r->standings[node - 1] & standing))
+			nodes &= ~bit_of(node);
+	return nodes;
+}
+
+/* Returns those of @nodes that agree with the first of @some. */
+static uint64_t nodes_like(const struct round *r, uint64_t nodes, uint64_t some)
+{
+	return some ? nodes_with(r, nodes, r->digests[__builtin_ctzll(some)]) : 0;
+}
+
+/* E23: returns those of @nodes that agree with a majority of the voters, copies aside. */
+static uint64_t find_majority(const struct round *r, const struct audit_view *v, uint64_t nodes)
+{
+	const uint64_t votes = nodes & r->with_digest & ~nodes_that(r, nodes, IS_COPY | HAS_YIELDED);
+	uint64_t rest;
+
+	for (rest = votes; rest; rest &= rest - 1)
+		if (is_majority(v, nodes_like(r, votes, rest)))
+			return nodes_like(r, nodes, rest);
+	return 0;
+}
+
+/* E22: have all stores of the difference come to agree, other than by a catch-up? */
+static bool have_converged(const struct difference *d, const struct round *r, uint64_t told)
+{
+	const uint64_t copies = nodes_that(r, told, IS_COPY) & ~nodes_that(r, told, HAS_YIELDED);
+
+	return d->parties && !((d->parties | d->right) & ~told) && !copies;
+}
+
+/* The own digest comes from memory: a TELL in this node's name may be that of an earlier store. */
+static struct comparison count(const struct audit *a, const struct audit_view *v, struct round r)
+{
+	const uint64_t self = bit_of(v->node), told = (r.with_digest & v->members) | self;
+	struct comparison t = { r.instance, told };
+	uint64_t confirmed;
+
+	r.with_digest |= self;
+	r.digests[v->node - 1] = r.own;
+	r.standings[v->node - 1] = r.own_standing;
+	confirmed = nodes_that(&r, told, IS_CONFIRMED);
+	t.displaced = nodes_that(&r, told, IS_DISPLACED);
+	t.differs = nodes_like(&r, told, self) != told;
+	t.is_contested = nodes_like(&r, confirmed, confirmed) != confirmed;
+	t.right = find_majority(&r, v, told);
+	if (!t.right && !t.is_contested)
+		t.right = nodes_like(&r, told, confirmed);
+	if (!t.right && !t.differs && have_converged(&a->difference, &r, told))
+		t.right = told;
+	return t;
+}
+
+static void owe_news(struct audit *a, const struct difference *before)
+{
+	const struct difference *d = &a->difference;
+
+	if (d->parties == before->parties && d->retired == before->retired)
+		return;
+	a->owes_news = true;
+	a->news_at = 0;
 }
 
 /*
- * E21: compares this store's digest with those of a round, and decides whether it is outvoted. The
- * own digest comes from memory, because a TELL in this node's name may be that of an earlier store.
+ * E21: compares this store's digest with those of a round, and decides whether it is outvoted.
  * Only the nodes in @news are compared anew, so that a late result does not undo a later round.
  */
 static void judge(struct audit *a, const struct audit_view *v, const struct round *r, uint64_t news)
 {
 	const uint64_t self = bit_of(v->node), others = r->with_digest & v->members & ~self;
 	const uint64_t same = nodes_with(r, others, r->own);
+	const struct difference before = a->difference;
+	const bool was_doubted = audit_is_doubted(a, v);
+	struct comparison t;
 
-	if (!r->has_own)
+	if (!r->has_own || r->instance < a->named)
 		return;
 	if (r->instance >= a->compared_from)
 		a->compared |= others;
 	a->differing = (a->differing & ~(news & same)) | (news & others & ~same);
-	if (r->instance < a->judged)
-		return;
-	if (is_majority(v, same | self)) {
+	t = count(a, v, *r);
+	difference_take_round(&a->difference, self, &t);
+	if (r->instance >= a->judged && t.right) {
 		a->judged = r->instance;
-		a->is_outvoted = false;
-		a->agreed_at = v->now;
-	} else if (has_majority(r, v, others & ~same)) {
-		if (!a->is_outvoted)
-			want_again(a, v);
-		a->judged = r->instance;
-		a->is_outvoted = true;
-	} else if (same && same == others) {
-		a->agreed_at = v->now;
+		a->is_outvoted = !(t.right & self);
 	}
+	if (r->instance >= a->judged && (is_majority(v, same | self) || (same && same == others)))
+		a->agreed_at = v->now;
+	note_outvoted(a, v);
+	owe_news(a, &before);
+	if (!was_doubted && audit_is_doubted(a, v))
+		want_again(a, v);
 }
 
 static struct round *find_round(struct audit *a, uint64_t instance)
@@ -206,6 +285,7 @@ static enum audit_action begin_scrub(struct audit *a, const struct audit_view *v
 	/* An ASK that the log has not taken by now must not keep the next one back. */
 	a->asked_at = 0;
 	if (r) {
+		r->own_standing = (uint8_t)a->difference.standing;
 		a->is_new = false;
 		a->owed = 0;
 	}
@@ -219,6 +299,9 @@ static enum audit_action take_ask(struct audit *a, const struct audit_view *v, u
 
 	if (m->node == v->node)
 		a->asked_at = 0;
+	/* A record from beyond the end of the log is of a log that has been replaced. */
+	if (v->is_live)
+		a->difference.round = MIN(a->difference.round, instance);
 	if (!v->is_live || a->claimed_at || (!v->interval && !(m->flags & IS_URGENT)))
 		return AUDIT_NOTHING;
 	if (!a->is_scrubbing)
@@ -249,7 +332,55 @@ static void take_tell(struct audit *a, const struct audit_view *v, const struct 
 		return;
 	r->with_digest |= node;
 	r->digests[m->node - 1] = m->digest;
+	r->standings[m->node - 1] = m->flags;
 	judge(a, v, r, node);
+}
+
+/* A server that has judged the round itself may have seen more of it than the sender. */
+static void take_news(struct audit *a, const struct audit_view *v, const struct message *m)
+{
+	const struct difference news = { m->instance, m->digest, m->right, m->retired };
+	const struct round *r = find_round(a, m->instance);
+	const bool was_doubted = audit_is_doubted(a, v);
+	struct difference *d = &a->difference;
+
+	if (r && r->has_own && d->round) {
+		d->retired |= news.retired & d->parties & ~r->told & ~bit_of(v->node);
+	} else if (news.round >= d->round) {
+		difference_take_news(d, bit_of(v->node), &news);
+		a->differing &= news.parties;
+		a->owes_news = false;
+	}
+	if (news.parties == d->parties && news.retired == d->retired)
+		a->owes_news = false;
+	note_outvoted(a, v);
+	if (!was_doubted && audit_is_doubted(a, v))
+		want_again(a, v);
+}
+
+/* E25: only the store that has answered wins, and not a later one that reads the log again. */
+static void take_answer(struct audit *a, const struct audit_view *v, uint64_t instance,
+			const struct message *m)
+{
+	const bool is_own = m->node == v->node && a->naming && m->instance == a->naming;
+
+	if (is_own)
+		a->naming = 0;
+	if (m->flags != NAMING_WON || instance <= a->difference.round)
+		return;
+	difference_take_winner(&a->difference, instance, bit_of(m->node), is_own);
+	a->named = instance;
+	a->is_outvoted &= !is_own;
+	a->owes_news = false;
+	a->pause = 0;
+	note_outvoted(a, v);
+	want(a, v->now);
+}
+
+static void catch_up(struct audit *a, const struct audit_view *v)
+{
+	if (v->is_live)
+		difference_catch_up(&a->difference, bit_of(v->node), v->members, v->recovery);
 }
 
 static bool other_rebuilds(const struct audit *a, const struct audit_view *v, unsigned int node)
@@ -287,6 +418,15 @@ enum audit_action audit_apply(struct audit *a, const struct audit_view *v, uint6
 
 	if (!decode(value, &m))
 		return AUDIT_NOTHING;
+	catch_up(a, v);
+	if (m.verb == NEWS)
+		take_news(a, v, &m);
+	if (m.verb == REPLY)
+		take_answer(a, v, instance, &m);
+	if (m.verb == NAME && m.node == v->node && v->is_live) {
+		a->naming = instance;
+		a->has_answered = false;
+	}
 	if (m.verb == CLAIM)
 		return take_claim(a, v, &m);
 	if (m.verb != ASK && m.verb != TELL)
@@ -319,12 +459,12 @@ enum audit_action audit_end_scrub(struct audit *a, const struct audit_view *v,
 		r->own = result.digest;
 		judge(a, v, r, UINT64_MAX);
 		m.instance = r->instance;
-		m.flags = has_digest ? HAS_DIGEST : 0;
-		if (has_digest && !v->is_damaged && v->can_give && !a->is_outvoted)
+		m.flags = r->own_standing | (has_digest ? HAS_DIGEST : 0);
+		if (has_digest && !v->is_damaged && v->can_give && !audit_is_doubted(a, v))
 			m.flags |= IS_SOURCE;
 		encode(a->tell, m);
 	}
-	if (v->is_damaged || a->is_outvoted)
+	if (v->is_damaged || audit_is_doubted(a, v))
 		want_again(a, v);
 	else
 		a->pause /= 2;
@@ -339,21 +479,21 @@ static bool is_complete(const struct audit *a, const struct audit_view *v, const
 
 /*
  * May this server rebuild from the intact stores of round @r? The snapshot process fetches from any
- * of them. So unless a majority agrees, all must have one digest, and none may be known to differ
- * from this store. Otherwise the rebuild would pick one side of a disagreement by chance.
+ * of them. So unless a majority agrees, all must have one digest, and be confirmed if any stores
+ * are known to differ. Otherwise the rebuild would pick one side of a disagreement by chance.
  */
 static bool has_source(const struct audit *a, const struct audit_view *v, const struct round *r)
 {
 	const uint64_t sources = r->sources & v->members & ~bit_of(v->node);
 	const uint64_t compared = sources & r->with_digest;
-	const uint64_t unfit = r->told & ~r->sources;
+	const uint64_t told = r->with_digest & v->members & ~bit_of(v->node);
+	const bool some_differ = audit_differing(a, v) || nodes_like(r, told, told) != told;
 
-	if (has_majority(r, v, compared))
+	if (find_majority(r, v, compared))
 		return true;
-	if (!sources || audit_differing(a, v) & ~unfit)
+	if (!sources || (some_differ && nodes_that(r, sources, IS_CONFIRMED) != sources))
 		return false;
-	return !compared ||
-	       nodes_with(r, compared, r->digests[__builtin_ctzll(compared)]) == compared;
+	return nodes_like(r, compared, compared) == compared;
 }
 
 /* E20: returns a recent round that found this store damaged and another intact, or NULL. */
@@ -406,10 +546,32 @@ static enum audit_action ask(struct audit *a, const struct audit_view *v, uint8_
 	return submit(value, (struct message){ v->node, ASK, is_urgent ? IS_URGENT : 0 });
 }
 
+static enum audit_action send_news(struct audit *a, const struct audit_view *v,
+				   uint8_t value[AUDIT_SIZE])
+{
+	const struct difference *d = &a->difference;
+
+	a->news_at = v->now;
+	return submit(value, (struct message){
+		v->node, NEWS, .instance = d->round, d->parties, d->right, d->retired,
+	});
+}
+
+static enum audit_action answer_naming(struct audit *a, const struct audit_view *v,
+				       uint8_t value[AUDIT_SIZE])
+{
+	const enum naming_answer answer = v->is_damaged ? NAMING_DAMAGED :
+					  a->difference.parties ? NAMING_WON : NAMING_NEEDLESS;
+
+	a->has_answered = true;
+	return submit(value, (struct message){ v->node, REPLY, answer, .instance = a->naming });
+}
+
 enum audit_action audit_step(struct audit *a, const struct audit_view *v, uint8_t value[AUDIT_SIZE])
 {
 	struct round *r;
 
+	catch_up(a, v);
 	if (v->may_submit && !a->asked_at)
 		a->heard_at = v->now;
 	if (a->owes_notice) {
@@ -425,6 +587,10 @@ enum audit_action audit_step(struct audit *a, const struct audit_view *v, uint8_
 		a->tell[0] = 0;
 		return AUDIT_SUBMIT;
 	}
+	if (v->may_submit && a->naming && !a->has_answered)
+		return answer_naming(a, v, value);
+	if (v->may_submit && a->owes_news && (!a->news_at || v->now >= a->news_at + PATIENCE))
+		return send_news(a, v, value);
 	r = v->may_submit && !a->is_scrubbing && !a->asked_at ? find_claim(a, v) : NULL;
 	if (!r)
 		return ask(a, v, value);
@@ -434,14 +600,39 @@ enum audit_action audit_step(struct audit *a, const struct audit_view *v, uint8_
 	return submit(value, (struct message){ v->node, CLAIM, .instance = a->claimed });
 }
 
+void audit_end_request(struct audit *a, const struct audit_view *v)
+{
+	const struct difference before = a->difference;
+	struct difference *d = &a->difference;
+	const struct round *r = a->joined;
+
+	if (!r || !r->has_own || r->instance < d->round || !(d->standing & IS_CONFIRMED))
+		return;
+	d->retired |= d->parties & ~(r->told | r->busy | bit_of(v->node));
+	if (d->retired != before.retired)
+		d->round = r->instance;
+	owe_news(a, &before);
+}
+
+bool audit_is_doubted(const struct audit *a, const struct audit_view *v)
+{
+	return difference_doubts(&a->difference, bit_of(v->node));
+}
+
+/* If no store is known to differ now, those of the difference have yet to be compared. */
 uint64_t audit_differing(const struct audit *a, const struct audit_view *v)
 {
-	return a->differing & v->members;
+	const struct difference *d = &a->difference;
+	const uint64_t self = bit_of(v->node), others = v->members & ~d->retired & ~self;
+
+	if (a->differing & others || !(difference_is_open(d) || d->parties & self))
+		return a->differing & others;
+	return others & (d->parties & self ? d->parties | d->right : d->parties);
 }
 
 uint64_t audit_uncompared(const struct audit *a, const struct audit_view *v)
 {
-	return v->servers & ~a->compared & ~bit_of(v->node);
+	return v->servers & ~a->compared & ~a->difference.retired & ~bit_of(v->node);
 }
 
 bool audit_is_overdue(const struct audit *a, const struct audit_view *v)
@@ -463,4 +654,18 @@ bool audit_is_settled(const struct audit *a, const struct audit_view *v)
 	if (r->has_own && r->busy & audit_uncompared(a, v))
 		return v->now >= r->began_at + time_for_results(a);
 	return is_complete(a, v, r);
+}
+
+void audit_encode_naming(uint8_t value[AUDIT_SIZE], unsigned int node)
+{
+	encode(value, (struct message){ node, NAME });
+}
+
+enum naming_answer audit_naming_answer(struct bytes value, uint64_t instance)
+{
+	struct message m;
+
+	if (!decode(value, &m) || m.verb != REPLY || m.instance != instance)
+		return NAMING_UNANSWERED;
+	return m.flags <= NAMING_DAMAGED ? m.flags : NAMING_UNANSWERED;
 }

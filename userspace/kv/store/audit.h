@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The decisions of scrubs, comparisons and repairs, without I/O or a clock (E20, E21).
+ * The decisions of scrubs, comparisons and repairs, without I/O or a clock (E20 to E25).
  *
  * A round begins with a value ASK. At that instance each server freezes its store, scrubs it, and
  * submits the result in a TELL. A damaged server then submits a CLAIM, and rebuilds its store if no
@@ -9,9 +9,10 @@
 #ifndef KV_AUDIT_H
 #define KV_AUDIT_H
 
+#include "difference.h"
 #include "store.h"
 
-#define AUDIT_SIZE	(VALUE_HEAD + 19)	/* of a value */
+#define AUDIT_SIZE	(VALUE_HEAD + 35)	/* of a value */
 #define AUDIT_ROUNDS	32			/* that are kept for late results */
 
 /* Times are in the unit of clock_now(). In a set of nodes, bit N - 1 is node N. */
@@ -21,6 +22,7 @@ struct audit_view {
 	unsigned int node;
 	uint64_t members, voters;
 	uint64_t servers;	/* the members that have had a server */
+	uint64_t recovery;	/* the instance of the last one, 0 = none */
 	uint64_t size;		/* of the store, in bytes */
 	bool is_live;		/* the server has caught up, so an entry is not an old one */
 	bool may_submit;	/* it is live, has a leader, and its last value has ended */
@@ -36,8 +38,10 @@ struct round {
 	uint64_t told;
 	uint64_t busy;		/* with an earlier round, so they take no part */
 	uint64_t with_digest;	/* of this release's method */
-	uint64_t sources;	/* their copies have passed the scrub, and are not outvoted */
+	uint64_t sources;	/* their copies have passed the scrub, and are not in doubt */
 	uint64_t digests[NODES_MAX];
+	uint8_t standings[NODES_MAX];	/* at the start of their scrubs */
+	uint8_t own_standing;
 	bool allows_claim;	/* this server was damaged in it, and has not claimed yet */
 	bool has_own;		/* this server's store has the digest @own */
 	uint64_t own;
@@ -73,7 +77,15 @@ struct audit {
 	uint64_t compared_from;	/* earlier rounds have begun before that request */
 	bool is_outvoted;
 	uint64_t agreed_at;
+	struct difference difference;	/* the caller stores it, and sets it before audit_begin() */
+	bool owes_news;		/* this server has changed that, and the log may not show it */
+	uint64_t news_at;	/* that NEWS is under way */
+	uint64_t naming;	/* the instance of a NAME for this server, 0 = it is answered */
+	bool has_answered;	/* the answer is under way */
+	uint64_t named;		/* the instance at which a store has won; earlier rounds are void */
 };
+
+enum naming_answer { NAMING_UNANSWERED, NAMING_WON, NAMING_NEEDLESS, NAMING_DAMAGED };
 
 enum audit_action {
 	AUDIT_NOTHING,
@@ -105,7 +117,11 @@ enum audit_action audit_end_scrub(struct audit *a, const struct audit_view *v,
 /* Call it often. It fills @value for AUDIT_SUBMIT, which need not succeed. */
 enum audit_action audit_step(struct audit *a, const struct audit_view *v,
 			     uint8_t value[AUDIT_SIZE]);
-/* The other members whose stores differed from this one when both were last compared. */
+/* E25: the operator's scrub is settled. */
+void audit_end_request(struct audit *a, const struct audit_view *v);
+/* E22: the store may be a wrong one. */
+bool audit_is_doubted(const struct audit *a, const struct audit_view *v);
+/* The other members with which a difference is open. */
 uint64_t audit_differing(const struct audit *a, const struct audit_view *v);
 /* The other servers whose stores were not compared with this one since the last request. */
 uint64_t audit_uncompared(const struct audit *a, const struct audit_view *v);
@@ -113,5 +129,9 @@ uint64_t audit_uncompared(const struct audit *a, const struct audit_view *v);
 bool audit_is_overdue(const struct audit *a, const struct audit_view *v);
 /* Has the comparison of the last scrub ended, or been given up? */
 bool audit_is_settled(const struct audit *a, const struct audit_view *v);
+
+/* For the command that names the store of @node as the winner, with a value at @instance. */
+void audit_encode_naming(uint8_t value[AUDIT_SIZE], unsigned int node);
+enum naming_answer audit_naming_answer(struct bytes value, uint64_t instance);
 
 #endif /* KV_AUDIT_H */

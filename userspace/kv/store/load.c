@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 
+#include "difference.h"
 #include "file.h"
 
 #define LOAD_STEP	(8 * MIB)	/* LMDB keeps the memory of its largest transaction */
@@ -27,6 +28,16 @@
 
 const char *const disk_invalid_snapshot = "its records are not valid";
 
+/* Only the record of a difference may follow. */
+static bool is_at_end(FILE *file)
+{
+	uint8_t rest[DIFFERENCE_SIZE + 1];
+	const size_t length = fread(rest, 1, sizeof(rest), file);
+	struct difference d;
+
+	return !length || (length == DIFFERENCE_SIZE && difference_decode(&d, rest));
+}
+
 [[nodiscard]] static const char *load_records(struct writing *w, FILE *file, struct buffer *record)
 {
 	struct label last = position_label, label = label_of(0, 0, 0);
@@ -39,7 +50,7 @@ const char *const disk_invalid_snapshot = "its records are not valid";
 		return "it is of a later release: upgrade paxos-kv";
 	while (fread(label.bytes, 1, 1, file)) {
 		if (!label.bytes[0])
-			return fgetc(file) == EOF ? NULL : disk_invalid_snapshot;
+			return is_at_end(file) ? NULL : disk_invalid_snapshot;
 		if (!fread(label.bytes + 1, label.length - 1, 1, file) || !fread(head, 4, 1, file))
 			break;
 		length = (size_t)number_get(head, 4);

@@ -96,6 +96,9 @@ static const struct {
 	[ERR_OUTVOTED] = { CODE_UNAVAILABLE,
 		"paxos-kv: this server's store differs from that of the majority"
 	},
+	[ERR_HELD] = { CODE_UNAVAILABLE,
+		"paxos-kv: this server's store is a copy of one that may be wrong"
+	},
 	[ERR_FORMAT] = { CODE_UNAVAILABLE, "paxos-kv: the store has changed its format" },
 	[ERR_ALARM] = { CODE_INVALID, "paxos-kv: unknown action or type of alarm" },
 	[ERR_SETTING] = { CODE_INVALID,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Scrubs, comparisons and repairs of up to five servers, in virtual time (E20, E21). */
+/* Scrubs, comparisons and repairs of up to five servers, in virtual time (E20 to E25). */
 #include <stdlib.h>
 
 #include "store/audit.h"
@@ -24,27 +24,36 @@ struct host {
 	uint8_t value[AUDIT_SIZE];	/* waits for the log, if its first byte is not 0 */
 	unsigned int scrubs, rebuilds, rewrites;
 	unsigned int ended_waits;
+	uint64_t position;		/* the last instance that it has applied */
+	unsigned int kept;		/* files that a copy has replaced */
+	bool replays;
 };
 
 static struct {
 	struct host hosts[HOSTS + 1];
 	unsigned int count;
 	uint64_t now, instance;
-	uint64_t members, voters;
+	uint64_t members, voters, witnesses;
+	uint64_t recovery;
 	bool lacks_quorum;
 	unsigned int loss;	/* percent of the values */
 	unsigned int most_rebuilding;
 } world;
 
+#define LOG_MAX	4096	/* entries that a host can catch up with */
+
+static uint8_t entries[LOG_MAX][AUDIT_SIZE];
+
 #define for_each_host(h) for ((h) = world.hosts + 1; (h) <= world.hosts + world.count; (h)++)
 
 static struct audit_view view_of(const struct host *h)
 {
-	const bool is_live = !h->rebuild_ends;
+	const bool is_live = !h->rebuild_ends && !h->replays;
 
 	return (struct audit_view){
 		world.now, h->interval, (unsigned int)(h - world.hosts), world.members,
-		world.voters, .servers = world.members, .is_live = is_live,
+		world.voters, .servers = world.members & ~world.witnesses,
+		.recovery = world.recovery, .is_live = is_live,
 		.may_submit = is_live && !world.lacks_quorum && !h->value[0],
 		.is_damaged = h->knows_damage, .can_rebuild = !h->lacks_room, .can_give = true,
 	};
@@ -54,9 +63,10 @@ static void start(struct host *h, bool is_outvoted)
 {
 	const struct audit_view v = view_of(h);
 
-	h->audit = (struct audit){ .latest = NULL };
+	h->audit = (struct audit){ .difference = h->audit.difference };
 	h->is_up = true;
 	h->scrub_ends = 0;
+	h->value[0] = 0;
 	audit_begin(&h->audit, &v, is_outvoted);
 }
 
@@ -104,8 +114,10 @@ static void append(const uint8_t *value)
 	struct host *h;
 
 	world.instance++;
+	memcpy(entries[world.instance % LOG_MAX], value, AUDIT_SIZE);
 	for_each_host(h) {
 		v = view_of(h);
+		h->position = h->is_up ? world.instance : h->position;
 		if (h->is_up)
 			act(h, audit_apply(&h->audit, &v, world.instance,
 					   (struct bytes){ value, AUDIT_SIZE }));
@@ -493,10 +505,12 @@ static void e21_only_a_majority_of_the_voters_outvotes(void)
 	check(h[1].audit.is_outvoted && !h[2].audit.is_outvoted && !h[1].rebuilds);
 }
 
+/* Host 2 has missed the verdict, so its store is not confirmed. */
 static void e21_an_outvoted_server_returns_only_with_a_majority(void)
 {
 	struct host *h = begin(5, HOUR);
 
+	h[2].is_up = false;
 	h[1].digest++;
 	pass(MINUTE);
 	h[1].digest = GOOD;
@@ -504,8 +518,9 @@ static void e21_an_outvoted_server_returns_only_with_a_majority(void)
 	h[4].is_up = false;
 	h[5].is_up = false;
 	start(&h[1], true);
+	start(&h[2], false);
 	pass(HOUR);
-	check(h[1].audit.is_outvoted && !differing(&h[2]));
+	check(h[1].audit.is_outvoted && !h[2].audit.differing);
 	start(&h[3], false);
 	pass(10 * SECOND);
 	check(!h[1].audit.is_outvoted);
@@ -576,6 +591,456 @@ static void e21_a_server_that_starts_during_a_scrub_is_compared_soon(void)
 	start(&h[3], false);
 	pass(3 * MINUTE);
 	check(h[3].audit.is_outvoted && differing(&h[1]) == 4);
+}
+
+static uint64_t bit(const struct host *h)
+{
+	return 1ULL << (h - world.hosts - 1);
+}
+
+static bool is_held(const struct host *h)
+{
+	return difference_holds(&h->audit.difference, bit(h));
+}
+
+/* As for /health. */
+static bool passes(const struct host *h)
+{
+	const struct audit_view v = view_of(h);
+
+	return h->is_up && !audit_is_doubted(&h->audit, &v);
+}
+
+static bool all_work(void)
+{
+	struct host *h;
+
+	for_each_host(h)
+		if (h->is_up && (!passes(h) || differing(h) || h->audit.difference.standing))
+			return false;
+	return true;
+}
+
+static void replay(struct host *h)
+{
+	struct audit_view v;
+
+	check(world.instance - h->position < LOG_MAX);
+	h->replays = true;
+	v = view_of(h);
+	while (h->position < world.instance) {
+		h->position++;
+		audit_apply(&h->audit, &v, h->position,
+			    (struct bytes){ entries[h->position % LOG_MAX], AUDIT_SIZE });
+	}
+	h->replays = false;
+}
+
+static void restart(struct host *h)
+{
+	start(h, h->audit.is_outvoted);
+	replay(h);
+}
+
+struct snapshot {
+	uint64_t instance, digest;
+	struct difference record;
+};
+
+static struct snapshot save(const struct host *h)
+{
+	struct snapshot s = { h->position, h->digest };
+	uint8_t bytes[DIFFERENCE_SIZE];
+
+	difference_encode(&h->audit.difference, bytes);
+	check(!h->audit.difference.parties || difference_decode(&s.record, bytes));
+	return s;
+}
+
+static void load(struct host *h, struct snapshot s, bool has_store)
+{
+	h->kept += difference_take_copy(&h->audit.difference, bit(h), &s.record, s.instance,
+					has_store) || (has_store && h->audit.is_outvoted);
+	h->digest = s.digest;
+	h->position = s.instance;
+	start(h, false);
+	replay(h);
+}
+
+/* The operator moves the store away. */
+static void give_up(struct host *h, struct snapshot s)
+{
+	h->audit.difference = (struct difference){ .standing = HAS_YIELDED };
+	load(h, s, false);
+}
+
+static enum naming_answer name_winner(const struct host *h)
+{
+	const uint64_t request = world.instance + 1;
+	enum naming_answer answer = NAMING_UNANSWERED;
+	uint8_t value[AUDIT_SIZE];
+	uint64_t i;
+
+	audit_encode_naming(value, (unsigned int)(h - world.hosts));
+	append(value);
+	pass(2 * SECOND);
+	for (i = request; i <= world.instance && !answer; i++)
+		answer = audit_naming_answer((struct bytes){ entries[i % LOG_MAX], AUDIT_SIZE },
+					     request);
+	return answer;
+}
+
+static void scrub_by_hand(struct host *h)
+{
+	struct audit_view v;
+
+	request(h);
+	pass(MINUTE);
+	v = view_of(h);
+	audit_end_request(&h->audit, &v);
+	pass(SECOND);
+}
+
+/* Hosts 1 and 2 differ, and the others have been down since before that. */
+static struct host *begin_tie(unsigned int count)
+{
+	struct host *h = begin(count, HOUR);
+	unsigned int i;
+
+	pass(MINUTE);
+	for (i = 3; i <= count; i++)
+		h[i].is_up = false;
+	h[2].digest++;
+	restart(&h[2]);
+	pass(MINUTE);
+	check(differing(&h[1]) == 2 && !passes(&h[1]) && !passes(&h[2]));
+	return h;
+}
+
+static struct host *begin_outvoted(void)
+{
+	struct host *h = begin_tie(3);
+
+	restart(&h[3]);
+	check(!passes(&h[3]));
+	pass(MINUTE);
+	check(passes(&h[1]) && h[2].audit.is_outvoted && passes(&h[3]));
+	return h;
+}
+
+static void e22_a_confirmation_lasts_while_its_host_is_down(void)
+{
+	struct host *h = begin_outvoted();
+
+	h[3].is_up = false;
+	restart(&h[1]);
+	pass(HOUR);
+	check(passes(&h[1]) && differing(&h[1]) == 2 && !passes(&h[2]));
+	give_up(&h[2], save(&h[1]));
+	check(passes(&h[2]));
+	pass(MINUTE);
+	restart(&h[3]);
+	pass(TICK);
+	check(all_work());
+}
+
+static void e22_confirmed_stores_that_differ_are_in_doubt(void)
+{
+	struct host *h = begin_outvoted();
+
+	h[3].digest += 2;
+	restart(&h[3]);
+	pass(MINUTE);
+	check(!passes(&h[1]) && !passes(&h[3]));
+	check(!h[1].audit.is_outvoted && !h[3].audit.is_outvoted);
+}
+
+static void e22_a_copy_that_nobody_has_seen_outlasts_the_difference(void)
+{
+	struct host *h = begin_tie(3);
+	const struct snapshot wrong = save(&h[2]);
+
+	give_up(&h[2], save(&h[1]));
+	pass(MINUTE);
+	check(all_work());
+	load(&h[3], wrong, true);
+	pass(TICK);
+	check(is_held(&h[3]));
+	pass(MINUTE);
+	check(h[3].audit.is_outvoted && passes(&h[1]));
+}
+
+static void e23_a_copy_breaks_no_tie(void)
+{
+	struct host *h = begin_tie(3);
+
+	load(&h[3], save(&h[2]), true);
+	check(h[3].kept == 1 && is_held(&h[3]));
+	pass(HOUR);
+	restart(&h[3]);
+	pass(HOUR);
+	check(!h[1].audit.is_outvoted && !passes(&h[2]) && is_held(&h[3]));
+	load(&h[3], save(&h[1]), true);
+	pass(HOUR);
+	check(!h[2].audit.is_outvoted && h[3].kept == 1);
+}
+
+static void e23_a_snapshot_from_before_the_report_gives_no_vote(void)
+{
+	struct host *h = begin(3, HOUR);
+	struct snapshot early;
+
+	pass(MINUTE);
+	h[3].is_up = false;
+	h[2].digest++;
+	early = save(&h[2]);
+	restart(&h[2]);
+	pass(MINUTE);
+	load(&h[3], early, false);
+	pass(HOUR);
+	check(!h[1].audit.is_outvoted && is_held(&h[3]));
+}
+
+static void e23_a_copy_votes_on_a_later_difference(void)
+{
+	struct host *h = begin(3, HOUR);
+
+	load(&h[3], save(&h[1]), true);
+	pass(MINUTE);
+	h[2].digest++;
+	restart(&h[2]);
+	pass(MINUTE);
+	check(h[2].audit.is_outvoted && !h[3].kept);
+}
+
+static void e24_a_catch_up_ends_no_tie(void)
+{
+	struct host *h = begin_tie(3);
+
+	world.witnesses = 4;
+	load(&h[1], save(&h[2]), true);
+	pass(HOUR);
+	restart(&h[1]);
+	restart(&h[2]);
+	pass(HOUR);
+	check(h[1].kept == 1 && is_held(&h[1]) && differing(&h[2]) == 1 && !passes(&h[2]));
+	check(name_winner(&h[2]) == NAMING_WON);
+	pass(MINUTE);
+	check(all_work());
+}
+
+static void e24_the_catch_up_of_an_outvoted_server_leaves_the_fault(void)
+{
+	struct host *h = begin_outvoted();
+
+	load(&h[2], save(&h[1]), true);
+	pass(HOUR);
+	check(h[2].kept == 1 && passes(&h[2]) && differing(&h[1]) == 2 && differing(&h[2]));
+	check(name_winner(&h[2]) == NAMING_WON);
+	pass(MINUTE);
+	check(all_work());
+}
+
+static void e24_a_server_that_has_missed_its_verdict_keeps_its_store(void)
+{
+	struct host *h = begin(3, HOUR);
+
+	h[2].digest++;
+	h[2].scrub_time = TICK;
+	while (!h[1].audit.joined || !h[1].audit.joined->told)
+		pass(TICK);
+	h[2].is_up = false;
+	pass(MINUTE);
+	check(differing(&h[1]) == 2 && !h[2].audit.difference.parties);
+	scrub_by_hand(&h[1]);
+	h[4] = h[2];
+	restart(&h[2]);
+	check(!passes(&h[2]));
+	h[2] = h[4];
+	load(&h[2], save(&h[1]), true);
+	check(h[2].kept == 1);
+}
+
+static void e25_the_winner_confirms_its_copies_and_outvotes_the_rest(void)
+{
+	struct host *h = begin_tie(5);
+
+	load(&h[3], save(&h[1]), true);
+	load(&h[4], save(&h[2]), true);
+	load(&h[5], save(&h[2]), true);
+	pass(HOUR);
+	check(name_winner(&h[1]) == NAMING_WON && passes(&h[1]));
+	pass(MINUTE);
+	check(passes(&h[3]) && h[2].audit.is_outvoted && h[4].audit.is_outvoted);
+	give_up(&h[2], save(&h[3]));
+	give_up(&h[4], save(&h[3]));
+	load(&h[5], save(&h[3]), true);
+	pass(MINUTE);
+	check(all_work());
+}
+
+static void e25_an_outvoted_store_can_win(void)
+{
+	struct host *h = begin_outvoted();
+
+	h[3].is_up = false;
+	check(name_winner(&h[2]) == NAMING_WON);
+	restart(&h[3]);
+	check(!passes(&h[3]));
+	pass(HOUR);
+	check(passes(&h[2]) && h[1].audit.is_outvoted && h[3].audit.is_outvoted);
+}
+
+static void e25_a_refused_naming_changes_nothing(void)
+{
+	struct host *h = begin(3, HOUR);
+
+	check(name_winner(&h[1]) == NAMING_NEEDLESS && all_work());
+	h = begin_outvoted();
+	h[2].is_up = false;
+	check(name_winner(&h[2]) == NAMING_UNANSWERED);
+	restart(&h[2]);
+	h[3].knows_damage = true;
+	h[3].scrub_time = MINUTE;
+	check(name_winner(&h[3]) == NAMING_DAMAGED);
+	check(passes(&h[1]) && h[2].audit.is_outvoted);
+}
+
+static void e25_a_later_store_of_the_winner_does_not_win(void)
+{
+	struct host *h = begin_tie(2);
+	const struct snapshot wrong = save(&h[2]);
+
+	check(name_winner(&h[1]) == NAMING_WON);
+	h[1].audit.difference = (struct difference){ 0 };
+	load(&h[1], wrong, false);
+	check(!passes(&h[1]));
+}
+
+static void e25_a_scrub_by_hand_retires_a_silent_loser(void)
+{
+	struct host *h = begin_tie(3);
+
+	h[2].is_up = false;
+	scrub_by_hand(&h[1]);
+	check(differing(&h[1]) == 2);
+	h = begin_outvoted();
+	h[2].is_up = false;
+	pass(24 * HOUR);
+	check(differing(&h[1]) == 2);
+	scrub_by_hand(&h[1]);
+	restart(&h[3]);
+	check(!differing(&h[1]) && !differing(&h[3]) && !uncompared(&h[1]));
+	h[3].is_up = false;
+	restart(&h[2]);
+	pass(MINUTE);
+	check(differing(&h[1]) == 2 && passes(&h[1]) && h[2].audit.is_outvoted);
+}
+
+static void e25_a_recovery_ends_a_difference_with_the_hosts_that_it_drops(void)
+{
+	struct host *h = begin_tie(3);
+
+	load(&h[3], save(&h[2]), true);
+	pass(MINUTE);
+	h[1].is_up = false;
+	h[2].is_up = false;
+	world.members = 4;
+	world.voters = 4;
+	world.recovery = ++world.instance;
+	h[3].position = world.instance;
+	restart(&h[3]);
+	pass(MINUTE);
+	check(all_work());
+}
+
+static void e25_a_record_of_a_replaced_log_does_not_last(void)
+{
+	struct host *h = begin(3, HOUR);
+
+	h[1].audit.difference = (struct difference){ 1000000, 1, 6 };
+	start(&h[1], true);
+	pass(MINUTE);
+	check(all_work());
+}
+
+/* A host that is outvoted has set its snapshot aside. */
+static void shuffle(struct snapshot *saved)
+{
+	struct host *h = &world.hosts[1 + random() % world.count];
+	const struct host *source = &world.hosts[1 + random() % world.count];
+	const bool can_load = saved->instance > h->position && !h->is_up;
+	const unsigned int kept = h->kept;
+	const bool is_side = differing(h) && h->audit.difference.parties & bit(h) &&
+			     !(h->audit.difference.standing & IS_COPY);
+	const long kind = random() % 6;
+
+	if (kind == 0) {
+		h->is_up = false;
+	} else if (kind == 1) {
+		restart(h);
+	} else if (kind == 2 && source->is_up && !source->audit.is_outvoted) {
+		*saved = save(source);
+	} else if (kind == 3 && can_load) {
+		load(h, *saved, true);
+		check(!is_side || h->kept > kept);
+	} else if (kind == 4 && can_load) {
+		h->audit.difference = (struct difference){ 0 };
+		load(h, *saved, false);
+	} else if (kind == 5 && h->is_up) {
+		request(h);
+	}
+}
+
+static void check_one_answer(void)
+{
+	struct host *h, *other;
+
+	for_each_host(h)
+		for_each_host(other)
+			check(!passes(h) || !passes(other) || h->digest == other->digest);
+	/* The wrong store is on a minority, and only copies could make that a majority. */
+	for_each_host(h)
+		check(h->digest != GOOD || !h->audit.is_outvoted);
+}
+
+static void e22_random_catch_ups_choose_no_side_and_the_remedy_ends_them(void)
+{
+	struct snapshot saved;
+	unsigned int seed, step;
+	struct host *h, *winner;
+
+	for (seed = 1; seed <= 1000; seed++) {
+		snprintf(tap_note, sizeof(tap_note), "seed %u: ", seed);
+		srandom(seed);
+		h = begin_tie(seed % 2 ? 3 : 5);
+		if (seed % 4 == 0)
+			h[3].digest++;
+		world.loss = seed % 3 * 10;
+		saved = save(&h[1]);
+		for_each_host(h)
+			h->scrub_time = (uint64_t)(random() % 12) * TICK;
+		for (step = 0; step < 80; step++) {
+			shuffle(&saved);
+			check_one_answer();
+			pass((uint64_t)(random() % 24) * TICK);
+			check_one_answer();
+		}
+		world.loss = 0;
+		for_each_host(h)
+			restart(h);
+		pass(MINUTE);
+		winner = &world.hosts[1 + random() % world.count];
+		check(all_work() || name_winner(winner) == NAMING_WON);
+		pass(MINUTE);
+		for_each_host(h)
+			if (h->audit.is_outvoted)
+				give_up(h, save(winner));
+		pass(MINUTE);
+		check(all_work());
+		for_each_host(h)
+			check(h->digest == winner->digest);
+	}
 }
 
 static void disturb(void)
@@ -653,5 +1118,22 @@ int main(void)
 	run(e21_a_much_slower_server_is_compared_too);
 	run(e21_a_server_that_starts_during_a_scrub_is_compared_soon);
 	run(e21_random_faults_cause_no_false_alarm_and_are_repaired);
+	run(e22_a_confirmation_lasts_while_its_host_is_down);
+	run(e22_confirmed_stores_that_differ_are_in_doubt);
+	run(e22_a_copy_that_nobody_has_seen_outlasts_the_difference);
+	run(e23_a_copy_breaks_no_tie);
+	run(e23_a_snapshot_from_before_the_report_gives_no_vote);
+	run(e23_a_copy_votes_on_a_later_difference);
+	run(e24_a_catch_up_ends_no_tie);
+	run(e24_the_catch_up_of_an_outvoted_server_leaves_the_fault);
+	run(e24_a_server_that_has_missed_its_verdict_keeps_its_store);
+	run(e25_the_winner_confirms_its_copies_and_outvotes_the_rest);
+	run(e25_an_outvoted_store_can_win);
+	run(e25_a_refused_naming_changes_nothing);
+	run(e25_a_later_store_of_the_winner_does_not_win);
+	run(e25_a_scrub_by_hand_retires_a_silent_loser);
+	run(e25_a_recovery_ends_a_difference_with_the_hosts_that_it_drops);
+	run(e25_a_record_of_a_replaced_log_does_not_last);
+	run(e22_random_catch_ups_choose_no_side_and_the_remedy_ends_them);
 	return finish();
 }
