@@ -426,6 +426,77 @@ static void group_whose_majority_lost_its_state_raises_an_alarm(struct kunit *te
 	expect_initialized(test, c, 3);
 }
 
+static void start_probe(struct cluster *c, u8 id)
+{
+	struct paxos_core *core = cluster_core(c, id);
+
+	cluster_restart(c, id);
+	cluster_add_members(c, id, (u8)c->n);
+	core->config.probe = true;
+	core->config.manual = true;
+	cluster_pass(c, 4000);
+}
+
+/* Node 2 has lost its state, so the group could never decide again without that of node 3. P8a */
+static void probe_leaves_no_trace_at_the_members(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	const struct paxos_core *member = cluster_core(c, 1);
+	struct paxos_peer *before = kunit_kzalloc(test, sizeof(*before), GFP_KERNEL);
+	const struct paxos_peer *peer = &member->peer[2];
+
+	KUNIT_ASSERT_NOT_NULL(test, before);
+	cluster_decide(c, 1, 1, cluster_value(c->node[0], 1, 100));
+	cluster_pass(c, 2000);
+	c->node[2]->down = true;
+	restart_node(c, 2);
+	*before = *peer;
+	c->node[2]->down = false;
+	start_probe(c, 3);
+	KUNIT_EXPECT_MEMEQ(test, cluster_core(c, 3)->identity, member->identity, PAXOS_ID_BYTES);
+	KUNIT_EXPECT_EQ(test, paxos_core_heard(cluster_core(c, 3)), 3);
+	KUNIT_EXPECT_MEMEQ(test, peer->incarnation, before->incarnation, PAXOS_ID_BYTES);
+	KUNIT_EXPECT_EQ(test, peer->heard_at, before->heard_at);
+	KUNIT_EXPECT_EQ(test, peer->state, PAXOS_STATE_VOTING);
+	KUNIT_EXPECT_EQ(test, peer->prefix, 1);
+	KUNIT_EXPECT_FALSE(test, paxos_bootstrap_is_dead(member));
+	KUNIT_EXPECT_FALSE(test, paxos_bootstrap_is_dead(cluster_core(c, 2)));
+	KUNIT_EXPECT_EQ(test, c->node[0]->alarms + c->node[1]->alarms, 0);
+}
+
+static void probe_does_not_hide_a_known_loss(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+
+	restart_node(c, 2);
+	restart_node(c, 3);
+	start_probe(c, 3);
+	KUNIT_EXPECT_TRUE(test, paxos_bootstrap_is_dead(cluster_core(c, 1)));
+}
+
+/* An empty member would answer each INIT with a question, and the probe each question with INIT. */
+static void probe_passes_no_identity_on(struct kunit *test)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+
+	start_probe(c, 3);
+	c->node[0]->down = true;
+	c->delivered[PAXOS_WIRE_INIT] = 0;
+	restart_node(c, 2);
+	KUNIT_EXPECT_TRUE(test, paxos_core_has_identity(cluster_core(c, 3)));
+	KUNIT_EXPECT_EQ(test, c->delivered[PAXOS_WIRE_INIT], 0);
+}
+
+static void probes_hear_each_other(struct kunit *test)
+{
+	struct cluster *c = new_configured_cluster(test, 3, 0);
+
+	start_probe(c, 2);
+	start_probe(c, 3);
+	KUNIT_EXPECT_EQ(test, paxos_core_heard(cluster_core(c, 1)), 0);
+	KUNIT_EXPECT_EQ(test, paxos_core_heard(cluster_core(c, 2)), 5);
+}
+
 /* The learner is down while the group begins and decides values. */
 static void late_learner_adopts_the_identity_and_catches_up(struct kunit *test)
 {
@@ -961,6 +1032,10 @@ static struct kunit_case bootstrap_cases[] = {
 	KUNIT_CASE(voter_that_lost_its_state_does_not_vote),
 	KUNIT_CASE(group_whose_majority_lost_its_state_decides_nothing),
 	KUNIT_CASE(group_whose_majority_lost_its_state_raises_an_alarm),
+	KUNIT_CASE(probe_leaves_no_trace_at_the_members),
+	KUNIT_CASE(probe_does_not_hide_a_known_loss),
+	KUNIT_CASE(probe_passes_no_identity_on),
+	KUNIT_CASE(probes_hear_each_other),
 	KUNIT_CASE(late_learner_adopts_the_identity_and_catches_up),
 	KUNIT_CASE(init_with_a_voter_of_another_identity_is_refused),
 	KUNIT_CASE(recorded_init_of_an_old_identity_is_not_adopted),

@@ -122,6 +122,9 @@ void paxos_bootstrap_send_init(struct paxos_core *core, u64 to, struct paxos_out
 {
 	struct paxos_out *out;
 
+	/* P8a: no member would take it, and each would answer with a question. */
+	if (core->config.probe)
+		return;
 	/*
 	 * If this node has just recovered the group, wait until the recovery is durable. No member
 	 * may join the new group while a crash of this node could still undo the recovery.

@@ -135,6 +135,19 @@ static void record_hello(struct paxos_core *core, const struct paxos_msg *msg,
 		memset(&peer->comparison, 0, sizeof(peer->comparison));
 }
 
+/*
+ * P8a: a probe has the id of a member, but not its journal. If its HELLO were recorded, that
+ * journal would count as lost. So a probe gets its answer and the identity, and is never heard.
+ */
+static void answer_probe(struct paxos_core *core, const struct paxos_msg *msg,
+			 const struct paxos_header *header, struct paxos_outbox *ob)
+{
+	paxos_encryption_hello(core, header, msg, false, ob);
+	paxos_answer_hello(core, header, msg->hello.nonce, false, ob);
+	if (paxos_core_has_identity(core) && paxos_id_is_zero(header->identity))
+		hello_none(core, header->sender, header, ob);
+}
+
 /**
  * paxos_bootstrap_receive_hello - receive HELLO
  * @core: the group
@@ -181,6 +194,11 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 	peer->newest = msg->hello.key;
 	peer->sends = header->key;
 	paxos_rekey_go_on(core);
+	/* Hosts that restore a backup at the same time see by their probes that they are empty. */
+	if (msg->hello.saved == PAXOS_WIRE_PROBE && !core->config.probe) {
+		answer_probe(core, msg, header, ob);
+		return PAXOS_REASON_OK;
+	}
 	paxos_encryption_hello(core, header, msg, answers || known, ob);
 	/*
 	 * Answer before any INIT is sent below, because the member accepts an INIT only from a node

@@ -339,7 +339,7 @@ struct paxos_out *paxos_core_send_hello(struct paxos_core *core, u64 to, bool as
 	out->msg.hello.encrypt = core->config.encrypt;
 	out->msg.hello.journal = !core->volatile_store;
 	out->msg.hello.silenced = paxos_core_is_silenced(core) || paxos_core_hangs(core);
-	out->msg.hello.saved = core->saved;
+	out->msg.hello.saved = core->config.probe ? PAXOS_WIRE_PROBE : core->saved;
 	out->msg.hello.batch = core->batch;
 	out->msg.hello.key = core->keys.key[core->keys.newest].id;
 	out->msg.hello.above = (u32)(max(core->log.top, core->log.prefix) - core->log.prefix);

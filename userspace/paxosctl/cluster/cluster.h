@@ -148,8 +148,16 @@ bool adopt_is_meant(const struct stored *s, const char *path);
 			       uint32_t winner);
 
 /* Likewise for a switch to an empty journal, unless @r has the word "force". */
-[[nodiscard]] int others_allow_empty(struct ctl *ctl, const struct stored *s,
+[[nodiscard]] int others_allow_empty(struct ctl *ctl, struct stored *s,
 				     const struct replacement *r);
+
+/*
+ * Run @ask, which may stop the node. If it fails, delete the file @made, unless that is NULL. If
+ * the command is killed meanwhile, another process does so, and starts the node again.
+ */
+[[nodiscard]]
+int others_ask(struct ctl *ctl, struct stored *s, const struct replacement *r, const char *made,
+	       int (*ask)(struct ctl *ctl, struct stored *s, const struct replacement *r));
 
 /* replace.c; the caller holds stored_lock() */
 

@@ -194,7 +194,7 @@ static int check_spare(struct ctl *ctl, const struct stored *s)
  * Two working nodes that ask at the same time would each count on the other's journal. So such a
  * node stops before it asks. The other hosts already see the fault of a node that does not work.
  */
-static int ask_after_stop(struct ctl *ctl, const struct stored *s, const struct replacement *r)
+static int ask_after_stop(struct ctl *ctl, struct stored *s, const struct replacement *r)
 {
 	const char *name = s->spec.name;
 	struct paxosnl_group group;
@@ -277,8 +277,6 @@ int disk_replace(struct ctl *ctl, struct stored *s, const char *path, const stru
 	     journal_provide(path, log_size, &made);
 	if (rc)
 		return rc;
-	rc = check_others(ctl, s, r);
-	if (rc && made)
-		unlink(path);
-	return rc ? : switch_journal(ctl, s, path);
+	return others_ask(ctl, s, r, made ? path : NULL, check_others) ? :
+	       switch_journal(ctl, s, path);
 }

@@ -217,7 +217,7 @@ static int remove_failed(struct ctl *ctl, const char *name)
 }
 
 /* The file may only be moved or unmounted, and after a boot, a spare may have the device's name. */
-static int check_empty_place(struct ctl *ctl, const struct stored *s, const struct join *j)
+static int check_empty_place(struct ctl *ctl, struct stored *s, const struct join *j)
 {
 	struct journal_facts f;
 
@@ -225,12 +225,12 @@ static int check_empty_place(struct ctl *ctl, const struct stored *s, const stru
 		return EXIT_DONE;
 	journal_examine(s->spec.journal, false, &f);
 	if (f.content == CONTENT_MISSING || (f.device && f.content == CONTENT_BLANK))
-		return others_allow_empty(ctl, s, &j->words);
+		return others_ask(ctl, s, &j->words, NULL, others_allow_empty);
 	return EXIT_DONE;
 }
 
 /* A running node keeps its journal. A failed one starts again, because its disk may be new. */
-static int provide_journal(struct ctl *ctl, const struct stored *s, struct join *j)
+static int provide_journal(struct ctl *ctl, struct stored *s, struct join *j)
 {
 	struct paxosnl_group group;
 	bool runs;

@@ -145,8 +145,8 @@ static int await_consent(struct ctl *ctl, const char *name, const char *group,
 }
 
 /*
- * Once the members have heard the probe, they take this node's state for lost until it runs again.
- * Several probes could make them advise a recovery. So first ask, without a trace, who runs.
+ * A member with release 0.8 that has heard the probe takes this node's state for lost until it runs
+ * again, and may advise a recovery. So first ask, without a probe, who runs.
  */
 static int check_presence(const struct stored *s, struct others o)
 {
@@ -167,6 +167,20 @@ static int check_presence(const struct stored *s, struct others o)
 	return objection.doubt ? refuse(s->spec.name, &o, objection) : EXIT_DONE;
 }
 
+/*
+ * That a member blames no voter counts as proof, see verdict.c. But a member does not hear probes,
+ * so it blames this host, or another one that asks at the same time, only for its silence.
+ */
+static void await_silence(void)
+{
+	const uint64_t end = now_ms() + SILENT_MS;
+
+	while (now_ms() <= end) {
+		progress_show("asking the other hosts", 0, 0, NULL);
+		poll(NULL, 0, AGAIN_MS);
+	}
+}
+
 static int ask_by_probe(struct ctl *ctl, const struct stored *s, const struct others *o)
 {
 	struct group_spec spec = s->spec;
@@ -175,7 +189,10 @@ static int ask_by_probe(struct ctl *ctl, const struct stored *s, const struct ot
 		 leftover_add_probe(ctl, &probe, &spec, s->member);
 
 	explicit_bzero(&spec, sizeof(spec));
-	rc = rc ? : await_consent(ctl, s->spec.name, probe.name, o);
+	if (!rc) {
+		await_silence();
+		rc = await_consent(ctl, s->spec.name, probe.name, o);
+	}
 	leftover_end_probe(&probe);
 	return rc;
 }
@@ -211,11 +228,59 @@ int others_allow(struct ctl *ctl, const struct stored *s, enum requirement need,
 	return rc;
 }
 
-int others_allow_empty(struct ctl *ctl, const struct stored *s, const struct replacement *r)
+int others_allow_empty(struct ctl *ctl, struct stored *s, const struct replacement *r)
 {
 	const bool invited = r->learners & nodes_only(s->spec.group.node);
 
 	if (r->force || !s->founded)
 		return EXIT_DONE;
 	return others_allow(ctl, s, invited ? NEED_ANY_QUORUM : NEED_QUORUM, 0);
+}
+
+/**
+ * struct before - this host before the other hosts are asked
+ * @ctl: the context
+ * @s: its configuration
+ * @made: the new journal's file, NULL = the command has made none
+ * @runs: its node is in the kernel
+ */
+struct before {
+	struct ctl *ctl;
+	const struct stored *s;
+	const char *made;
+	bool runs;
+};
+
+/* The socket of the killed command may have unread answers. */
+static int put_back(const void *data)
+{
+	const struct before *b = data;
+	const struct group_spec *spec = &b->s->spec;
+	struct paxosnl_group group;
+
+	if (b->made)
+		unlink(b->made);
+	if (!b->runs || paxosnl_open(&b->ctl->nl) ||
+	    !paxosnl_group_get(b->ctl->nl, spec->name, &group))
+		return EXIT_DONE;
+	fail_quietly(true);
+	return journal_wait_closed(b->ctl->nl, spec->name, spec->journal) ? :
+	       stored_start(b->ctl, spec->name);
+}
+
+int others_ask(struct ctl *ctl, struct stored *s, const struct replacement *r, const char *made,
+	       int (*ask)(struct ctl *ctl, struct stored *s, const struct replacement *r))
+{
+	struct before before = { ctl, s, made };
+	struct leftover_guard guard;
+	struct paxosnl_group group;
+	int rc = cluster_find(ctl, s->spec.name, &group, &before.runs);
+
+	if (!rc) {
+		rc = leftover_begin_guard(&guard, put_back, &before) ? : ask(ctl, s, r);
+		leftover_end_guard(&guard, false);
+	}
+	if (rc && made)
+		unlink(made);
+	return rc;
 }

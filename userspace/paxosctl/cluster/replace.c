@@ -132,7 +132,7 @@ static int replace_file(struct ctl *ctl, struct stored *s, const struct replacem
 	     journal_provide(fresh, group_log_size(&s->spec.group), &made);
 	if (rc)
 		return rc;
-	rc = check_others(ctl, s, r) ? : swap_files(ctl, path, fresh);
+	rc = others_ask(ctl, s, r, fresh, check_others) ? : swap_files(ctl, path, fresh);
 	if (rc)
 		unlink(fresh);
 	return rc;
@@ -155,7 +155,8 @@ static int replace_device(struct ctl *ctl, struct stored *s, const struct replac
 		     path);
 		return EXIT_REFUSED;
 	}
-	return check_others(ctl, s, r) ? : journal_renew(path, group_log_size(&s->spec.group));
+	return others_ask(ctl, s, r, NULL, check_others) ? :
+	       journal_renew(path, group_log_size(&s->spec.group));
 }
 
 static int refuse_choice(void)

@@ -24,7 +24,10 @@ const char *leftover_path(const char *name, const char *suffix, char path[PATH_M
 	return path;
 }
 
-/* The service ignores a group whose name begins with a dot. @name is too long to be a part. */
+/*
+ * The dot makes the service ignore the group, and the module mark it as a probe (P8a). @name is too
+ * long to be a part.
+ */
 static const char *probe_name(const char *name, char probe[PAXOS_NAME_MAX + 1])
 {
 	uint8_t hash[crypto_generichash_BYTES_MIN];
@@ -36,29 +39,46 @@ static const char *probe_name(const char *name, char probe[PAXOS_NAME_MAX + 1])
 	return probe;
 }
 
-/*
- * The kernel keeps a probe whose command is killed, and the group would take it for this host. So
- * a process of its own deletes it when the pipe is closed. That process shares stored_lock(), so it
- * cannot delete the probe of the next run.
- */
-int leftover_begin_probe(struct leftover_probe *p, const char *name)
+/* The process shares stored_lock(), so it cannot undo the work of the next run. */
+int leftover_begin_guard(struct leftover_guard *g, int (*undo)(const void *data), const void *data)
 {
-	struct paxosnl *nl;
 	sigset_t all;
 	char byte;
 
-	*p = (struct leftover_probe){ .ends = { -1, -1 } };
-	probe_name(name, p->name);
-	p->guard = pipe2(p->ends, O_CLOEXEC) ? -1 : fork();
-	if (p->guard < 0)
+	*g = (struct leftover_guard){ .ends = { -1, -1 } };
+	g->process = pipe2(g->ends, O_CLOEXEC) ? -1 : fork();
+	if (g->process < 0)
 		return fail("cannot make a process: %s", strerror(errno));
-	if (p->guard)
+	if (g->process)
 		return EXIT_DONE;
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, NULL);
 	setsid();
-	close(p->ends[1]);
-	_exit(read(p->ends[0], &byte, 1) || paxosnl_open(&nl) || paxosnl_group_del(nl, p->name));
+	close(g->ends[1]);
+	_exit(read(g->ends[0], &byte, 1) || undo(data));
+}
+
+void leftover_end_guard(struct leftover_guard *g, bool undoes)
+{
+	if (!undoes && g->process > 0)
+		kill(g->process, SIGKILL);
+	close(g->ends[0]);
+	close(g->ends[1]);
+	if (g->process > 0)
+		waitpid(g->process, NULL, 0);
+}
+
+static int delete_probe(const void *name)
+{
+	struct paxosnl *nl;
+
+	return paxosnl_open(&nl) ? : paxosnl_group_del(nl, name);
+}
+
+/* The kernel keeps a probe whose command is killed, and the node could not start beside it. */
+int leftover_begin_probe(struct leftover_probe *p, const char *name)
+{
+	return leftover_begin_guard(&p->guard, delete_probe, probe_name(name, p->name));
 }
 
 int leftover_add_probe(struct ctl *ctl, const struct leftover_probe *p, struct group_spec *spec,
@@ -75,7 +95,7 @@ int leftover_add_probe(struct ctl *ctl, const struct leftover_probe *p, struct g
 	spec->group.role = PAXOS_ROLE_LEARNER;
 	spec->group.store = PAXOS_STORE_VOLATILE;
 	spec->group.journal_file = NULL;
-	/* The log may make the probe a voter that has lost its state. It must not get that vote. */
+	/* A member with release 0.8 takes the probe for the voter, and must not give it a vote. */
 	spec->group.manual_return = true;
 	rc = group_create(ctl, spec);
 	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
@@ -92,10 +112,7 @@ int leftover_add_probe(struct ctl *ctl, const struct leftover_probe *p, struct g
 
 void leftover_end_probe(struct leftover_probe *p)
 {
-	close(p->ends[0]);
-	close(p->ends[1]);
-	if (p->guard > 0)
-		waitpid(p->guard, NULL, 0);
+	leftover_end_guard(&p->guard, true);
 }
 
 static int leftover_unlink(const char *name, const char *suffix)

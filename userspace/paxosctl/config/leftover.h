@@ -14,15 +14,27 @@
 const char *leftover_path(const char *name, const char *suffix, char path[PATH_MAX]);
 
 /**
+ * struct leftover_guard - undoes a step of a command that is killed
+ * @process: the process that does so, negative = none
+ * @ends: the pipe whose closing wakes that process
+ */
+struct leftover_guard {
+	pid_t process;
+	int ends[2];
+};
+
+/* Always call leftover_end_guard() afterwards. With @undoes, it waits until @undo has run. */
+int leftover_begin_guard(struct leftover_guard *g, int (*undo)(const void *data), const void *data);
+void leftover_end_guard(struct leftover_guard *g, bool undoes);
+
+/**
  * struct leftover_probe - a volatile learner that asks the members in the place of this host's node
  * @name: name of its group in the kernel
- * @guard: the process that deletes it, negative = none
- * @ends: the pipe whose closing tells that process to do so
+ * @guard: deletes it
  */
 struct leftover_probe {
 	char name[PAXOS_NAME_MAX + 1];
-	pid_t guard;
-	int ends[2];
+	struct leftover_guard guard;
 };
 
 /* Always call leftover_end_probe() after leftover_begin_probe(). Adding changes @spec. */
