@@ -53,7 +53,7 @@ struct paxos_scrub {
  * @error: positive errno with which it has ended, or 0
  * @completed: wall-clock time in ms when the whole journal was last read, 0 = never
  * @unreadable: reads of blocks that no batch needs, and that have failed then
- * @repairs: repairs since the group was added, including that of its start
+ * @repairs: copy of &paxos_ring.repairs
  */
 struct paxos_journal_health {
 	u64 done;

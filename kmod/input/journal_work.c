@@ -119,14 +119,13 @@ static void store_stay_offline(struct paxos_group *group, const char *why, int e
 /* The start has repaired the superblocks, and the next writes repair the gaps. */
 static void store_report_damage(struct journal_store *store, const struct paxos_restore *r)
 {
-	const bool repairs = store->journal.damaged || r->reader.supers < PAXOS_JOURNAL_SUPERS;
 	struct paxos_group *group = store->group;
 
-	if (repairs)
+	if (r->repairs)
 		pr_warn("group %s: the start has skipped damaged blocks of the journal that it does not need, and repairs the journal\n",
 			group->name);
 	spin_lock_bh(&group->lock);
-	group->journal_health.repairs = repairs;
+	group->journal_health.repairs = store->journal.ring.repairs;
 	group->journal_health.unreadable = r->unreadable;
 	spin_unlock_bh(&group->lock);
 }

@@ -425,7 +425,7 @@ bool paxos_scrubber_repair(struct paxos_group *group, struct paxos_journal *j)
 	if (!paxos_journal_repair(j, &s->pass.damage))
 		return false;
 	s->repairs++;
-	group->journal_health.repairs++;
+	group->journal_health.repairs = j->ring.repairs;
 	return true;
 }
 

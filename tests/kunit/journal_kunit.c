@@ -1706,6 +1706,38 @@ static void scrub_writes_the_damaged_superblock_first(struct kunit *test)
 	expect_whole(b);
 }
 
+/* After a crash, the start finds either the damage or the count. */
+static void repair_is_counted_whenever_the_power_fails(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_damage damage;
+	int writes, i;
+	u32 before;
+
+	for (writes = 0; writes < 16; writes++) {
+		before = b->j.ring.repairs;
+		write_all(b);
+		damage = (struct paxos_damage){ .generation = b->j.ring.generation };
+		if (writes % 2) {
+			damage.supers = 1;
+			b->block[0] = NULL;
+		} else {
+			damage.batch = b->j.ring.head.number;
+			b->block[write_two(b)][40] ^= 1;
+		}
+		KUNIT_ASSERT_TRUE(test, paxos_journal_repair(&b->j, &damage));
+		for (i = 0; i < writes / 2; i++)
+			write_once(b, 0);
+		KUNIT_ASSERT_EQ(test, crash(b), 0);
+		write_all(b);
+		expect_whole(b);
+		KUNIT_EXPECT_GT(test, b->j.ring.repairs, before);
+		before = b->j.ring.repairs;
+		expect_whole(b);
+		KUNIT_EXPECT_EQ(test, b->j.ring.repairs, before);
+	}
+}
+
 static void scrub_finds_a_lost_write_of_a_superblock(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -1900,6 +1932,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(batch_after_a_gap_in_an_impossible_place_is_refused),
 	KUNIT_CASE(batch_of_an_abandoned_history_after_a_gap_is_refused),
 	KUNIT_CASE(scrub_repairs_each_block_in_use),
+	KUNIT_CASE(repair_is_counted_whenever_the_power_fails),
 	KUNIT_CASE(scrub_tells_unreadable_batches_from_free_blocks),
 	KUNIT_CASE(scrub_writes_the_damaged_superblock_first),
 	KUNIT_CASE(scrub_finds_a_lost_write_of_a_superblock),

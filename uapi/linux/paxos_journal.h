@@ -27,6 +27,7 @@
  * @group: id of the group
  * @node: node id, 0 = no node has used the journal
  * @pad: zero
+ * @repairs: how often the node has repaired the journal; a release before 0.9 writes 0
  * @id: random number that identifies the journal
  * @generation: rises with each write of a superblock; the superblock with the higher generation is
  *	the current one
@@ -45,7 +46,8 @@ struct paxos_journal_super {
 	__be32	version;
 	__be32	group;
 	__u8	node;
-	__u8	pad[7];
+	__u8	pad[3];
+	__be32	repairs;
 	__u8	id[16];
 	__be64	generation;
 	__be64	blocks;

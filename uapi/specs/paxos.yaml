@@ -853,7 +853,7 @@ attribute-sets:
       -
         name: journal-repairs
         type: u32
-        doc: How often the node has repaired its journal since the group was added.
+        doc: How often the node has repaired this journal. The journal stores the number.
       -
         name: scrub-waited
         type: u64

@@ -215,6 +215,7 @@ bool paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *da
 
 	if (damage->batch >= ring->tail.number && damage->batch > j->damaged) {
 		j->damaged = damage->batch;
+		ring->repairs++;
 		return true;
 	}
 	if (!damage->supers || damage->generation != ring->generation || j->supers == 1)
@@ -223,6 +224,7 @@ bool paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *da
 	if (damage->supers == 1U << (ring->generation % PAXOS_JOURNAL_SUPERS))
 		ring->generation++;
 	j->supers = PAXOS_JOURNAL_SUPERS;
+	ring->repairs++;
 	return true;
 }
 

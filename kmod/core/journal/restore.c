@@ -441,6 +441,8 @@ int paxos_restore(struct paxos_core *core, struct paxos_journal *j, struct paxos
 	paxos_outbox_release(&r->ob);
 	if (err)
 		return err;
+	r->repairs = j->damaged || r->reader.supers < PAXOS_JOURNAL_SUPERS;
+	j->ring.repairs += r->repairs;
 	core->durable = core->record;
 	paxos_journal_free(j);
 	return write_boot(r, core, j);

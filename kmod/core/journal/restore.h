@@ -15,6 +15,7 @@
  * @first: the first membership
  * @descent: the recoveries of the group
  * @unreadable: number of reads that have failed in the search for the journal's end
+ * @repairs: the start has skipped damage, and repairs it
  * @node: the node's state as the last batch stores it, without the log
  * @bytes: @node and all bytes that follow it in the batch
  *
@@ -28,6 +29,7 @@ struct paxos_restore {
 	struct paxos_membership first;
 	struct paxos_descent descent;
 	u32 unreadable;
+	bool repairs;
 	union {
 		struct paxos_journal_node node;
 		u8 bytes[PAXOS_BATCH_NODE_MAX];

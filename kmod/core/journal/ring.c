@@ -106,6 +106,7 @@ u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block)
 		.version = cpu_to_be32(PAXOS_JOURNAL_VERSION),
 		.group = cpu_to_be32(ring->group),
 		.node = ring->node,
+		.repairs = cpu_to_be32(ring->repairs),
 		.generation = cpu_to_be64(ring->generation + 1),
 		.blocks = cpu_to_be64(ring->blocks),
 		.place = cpu_to_be64(ring->tail.place),
@@ -181,6 +182,7 @@ static void take_super(struct paxos_ring *ring, const struct paxos_journal_super
 	memcpy(ring->id, w->id, sizeof(ring->id));
 	ring->group = be32_to_cpu(w->group);
 	ring->node = w->node;
+	ring->repairs = be32_to_cpu(w->repairs);
 	ring->generation = be64_to_cpu(w->generation);
 	ring->blocks = be64_to_cpu(w->blocks);
 	ring->tail.place = be64_to_cpu(w->place);

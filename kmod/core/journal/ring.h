@@ -50,6 +50,7 @@ struct paxos_ring_mark {
  * @id: random number that identifies the journal; also the key for its checksums
  * @group: id of the group
  * @node: node id, 0 = no node has used the journal
+ * @repairs: number of repairs. Each ends with a superblock, which stores this number. P32b
  * @generation: number of the last superblock
  * @blocks: length of the ring in blocks, without the superblocks
  * @tail: oldest batch that is still needed
@@ -61,6 +62,7 @@ struct paxos_ring {
 	u8 id[16];
 	u32 group;
 	u8 node;
+	u32 repairs;
 	u64 generation;
 	u64 blocks;
 	struct paxos_ring_mark tail;

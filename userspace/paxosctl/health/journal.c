@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The damage that the module has found in the journal. The module forgets its repairs when the
- * group stops, but the disk stays suspect. So a check that sees a new repair leaves a file behind,
- * and warns until the operator deletes that file.
+ * The damage that the module has found in the journal. The journal counts its repairs. A check that
+ * sees a new one leaves a file behind, and warns until the operator deletes that file.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -17,7 +16,7 @@
 #define MARK	"damaged.journal"
 #define RECORD	"repairs"
 
-/* The repairs for which a mark was made: @count since the start @boot of this @incarnation. */
+/* The repairs for which a mark was made: @count of this @incarnation. Only 0.8 reads @boot. */
 struct repairs {
 	uint8_t incarnation[16];
 	uint32_t boot;
@@ -40,13 +39,22 @@ static bool write_file(const struct store *st, const char *file, const void *byt
 static bool record_repairs(const struct health *h)
 {
 	static const char text[] = "The journal was repaired: check the disk.\n";
-	struct repairs now = { .boot = h->st.group.boot, .count = h->journal.repairs }, last;
+	const struct paxosnl_group *g = &h->st.group;
+	struct repairs now = { .boot = g->boot, .count = h->journal.repairs }, last;
 
-	memcpy(now.incarnation, h->st.group.incarnation, sizeof(now.incarnation));
-	if (!now.count ||
-	    (want_read(&h->st, RECORD, &last, sizeof(last)) && !memcmp(&last, &now, sizeof(now))))
+	memcpy(now.incarnation, g->incarnation, sizeof(now.incarnation));
+	if (!want_read(&h->st, RECORD, &last, sizeof(last)) ||
+	    (g->has_incarnation &&
+	     memcmp(last.incarnation, now.incarnation, sizeof(now.incarnation))))
+		last.count = 0;
+	if (now.count == last.count)
 		return true;
-	return write_file(&h->st, MARK, text, strlen(text)) &&
+	/* Release 0.8 has reset the count, so the next repair may repeat the recorded one. */
+	if (!now.count) {
+		write_file(&h->st, RECORD, &now, sizeof(now));
+		return true;
+	}
+	return write_file(&h->st, MARK, text, strlen(text)) && !store_sync(h->st.dir) &&
 	       write_file(&h->st, RECORD, &now, sizeof(now));
 }
 
@@ -61,7 +69,7 @@ static bool check_repairs(struct health *h)
 	found_warning(h, IS_JOURNAL_REPAIRED, 0, "the journal was damaged, and the node has repaired it");
 	if (!is_recorded && h->count > before)
 		h->finding[before].remedy =
-			"the disk is probably failing, so check it; a restart ends the warning";
+			"the disk is probably failing, so check it; the warning stays while the node's directory cannot record it";
 	return true;
 }
 

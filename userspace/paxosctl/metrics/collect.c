@@ -86,7 +86,7 @@ static const struct {
 	[SCRUB_DAMAGED] = { "scrub_damaged", "gauge",
 			    "Damage in this part that the operator has not cleared." },
 	[JOURNAL_REPAIRS] = { "journal_repairs_total", "counter",
-			      "Repairs of the journal since the group was started." },
+			      "Repairs of the node's present journal." },
 };
 
 /* The first entry whose prefix fits a counter's name wins. The rest of the name is the @label. */
