@@ -9,7 +9,6 @@
 
 #include "core/journal/journal.h"
 #include "core/order.h"
-#include "core/state/reap.h"
 #include "group/group.h"
 #include "group/stats.h"
 #include "group/thread.h"
@@ -107,7 +106,7 @@ static bool stays_in_eighth(const struct paxos_group *group)
 /* Returns &step_result.fuller. */
 static bool update_eighth(struct paxos_group *group)
 {
-	const u64 used = paxos_reap_used(&group->core.log);
+	const u64 used = paxos_log_used(&group->core.log);
 	const u64 last = used - !!used, size = group->log_size / 8;
 	const u64 before = group->eighth;
 

@@ -6,7 +6,6 @@
 #include <linux/uaccess.h>
 
 #include "core/replica/catchup.h"
-#include "core/state/reap.h"
 #include "core/types/ballot.h"
 #include "core/types/digest.h"
 #include "follow.h"
@@ -52,7 +51,7 @@ static void fill_status(const struct paxos_group *group, struct paxos_channel_st
 	s->closed = paxos_group_number(group, core->log.closed);
 	s->locked = paxos_group_number(group, core->log.locked);
 	s->horizon = core->log.horizon;
-	s->log_used = paxos_reap_used(&group->core.log);
+	s->log_used = paxos_log_used(&group->core.log);
 	s->log_size = group->log_size;
 }
 

@@ -16,7 +16,6 @@
 #include "core/replica/catchup.h"
 #include "core/replica/rekey.h"
 #include "core/state/divergence.h"
-#include "core/state/reap.h"
 #include "group/group.h"
 #include "group/pernet.h"
 #include "net/socket.h"
@@ -221,7 +220,7 @@ static int put_journal(struct sk_buff *skb, const struct paxos_group *group)
  */
 static u64 log_used(const struct paxos_group *group)
 {
-	return group->offline ? 0 : paxos_reap_used(&group->core.log);
+	return group->offline ? 0 : paxos_log_used(&group->core.log);
 }
 
 static int put_trimming(struct sk_buff *skb, const struct paxos_group *group)

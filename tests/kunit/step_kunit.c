@@ -656,7 +656,7 @@ static void full_pool_gets_its_reserve_from_trimmed_pages(struct kunit *test)
 static void trimmed_pages_do_not_count_as_used(struct kunit *test)
 {
 	struct cluster_node *node = new_trimmed_node(test);
-	const u64 told = paxos_reap_used(&node->core.log);
+	const u64 told = paxos_log_used(&node->core.log);
 
 	KUNIT_EXPECT_LT(test, told, node->pool.used / 4);
 	while (paxos_log_is_trimmed(&node->core.log))
@@ -677,21 +677,159 @@ static void second_trim_does_not_count_as_used(struct kunit *test)
 		decide(node, 4000);
 		trim(node, first_trims[i], true);
 		trim(node, 3200, true);
-		told = paxos_reap_used(&node->core.log);
+		told = paxos_log_used(&node->core.log);
 		while (paxos_log_is_trimmed(&node->core.log))
 			cluster_tick(node, node->core.now + 1);
-		KUNIT_EXPECT_GE(test, told, node->pool.used);
-		KUNIT_EXPECT_LT(test, told, node->pool.used + node->pool.used / 20);
+		KUNIT_EXPECT_EQ(test, told, node->pool.used);
 	}
 }
 
 static void long_values_count_as_used_beside_short_trimmed_ones(struct kunit *test)
 {
 	struct cluster_node *node = new_trimmed_node(test);
-	const u64 before = paxos_reap_used(&node->core.log);
+	const u64 before = paxos_log_used(&node->core.log);
 	const struct paxos_value *value = cluster_value(node, 2, PAXOS_VALUE_MAX);
 
-	KUNIT_EXPECT_EQ(test, paxos_reap_used(&node->core.log), before + paxos_value_memory(value));
+	KUNIT_EXPECT_EQ(test, paxos_log_used(&node->core.log), before + paxos_value_memory(value));
+}
+
+static struct paxos_value *new_value(struct cluster_node *node, u32 length, u8 kind)
+{
+	struct paxos_value *value;
+
+	cluster_refill(node);
+	value = paxos_value_alloc(&node->pool, length, kind, NULL);
+	KUNIT_ASSERT_NOT_NULL(node->test, value);
+	return value;
+}
+
+static struct paxos_slot *new_slot(struct cluster_node *node, u64 instance)
+{
+	enum paxos_reason reason;
+	struct paxos_slot *slot;
+
+	cluster_refill(node);
+	slot = paxos_log_slot(&node->core.log, instance, &reason);
+	KUNIT_ASSERT_NOT_NULL(node->test, slot);
+	return slot;
+}
+
+static u32 mixed_length(u32 *seed)
+{
+	static const u32 lengths[] = { 0, 10, 10, 10, 150, 1500, 5000, 30000 };
+
+	return lengths[cluster_random(seed) % ARRAY_SIZE(lengths)];
+}
+
+static void vote_mixed(struct cluster_node *node, u64 instance, u32 *seed)
+{
+	struct paxos_value *value = new_value(node, mixed_length(seed), PAXOS_KIND_VALUE);
+
+	paxos_log_set_vote(&node->core.log, new_slot(node, instance), 1, value);
+	paxos_value_put(value);
+}
+
+static void choose_next(struct cluster_node *node, struct paxos_value *value)
+{
+	struct paxos_log *log = &node->core.log;
+
+	paxos_log_set_chosen(log, new_slot(node, log->prefix + 1), value);
+	paxos_log_advance(log, node->core.descent.origin, 0);
+}
+
+/* Some of these values win against a vote for another one. */
+static void decide_mixed(struct cluster_node *node, u32 n, u32 *seed)
+{
+	while (n--) {
+		struct paxos_value *value = new_value(node, mixed_length(seed), PAXOS_KIND_VALUE);
+
+		if (cluster_random(seed) % 8 == 0)
+			vote_mixed(node, node->core.log.prefix + 1, seed);
+		choose_next(node, value);
+		paxos_value_put(value);
+	}
+}
+
+/* The log's use must be the same after each page that is freed. */
+static void expect_true_use(struct cluster_node *node)
+{
+	struct paxos_log *log = &node->core.log;
+	bool more;
+	u64 told;
+
+	paxos_pool_drain(log->pool);
+	told = paxos_log_used(log);
+	do {
+		more = paxos_log_reap(log, 1);
+		paxos_pool_drain(log->pool);
+		KUNIT_ASSERT_EQ(node->test, paxos_log_used(log), told);
+	} while (more);
+	KUNIT_EXPECT_EQ(node->test, node->pool.used, told);
+}
+
+/* Trims end anywhere in a page, and some come before the pages of the last one are freed. P22 */
+static void use_is_true_after_trims_of_mixed_sizes(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_log *log = &node->core.log;
+	u32 seed = 1, i;
+
+	for (i = 0; i < 60; i++) {
+		decide_mixed(node, 1 + cluster_random(&seed) % 100, &seed);
+		paxos_log_trim(log, log->prefix - cluster_random(&seed) % (log->prefix - log->trim));
+		if (i % 3 == 1)
+			paxos_log_reap(log, 1);
+		else if (i % 3 == 2)
+			expect_true_use(node);
+	}
+}
+
+/* A snapshot also skips votes, and pages that were never made. */
+static void use_is_true_after_a_skip(struct kunit *test)
+{
+	static const u64 skips[] = { 41, 64, 70, 100, 140, 160, 170, 1ULL << 40 };
+	static const u64 votes[] = { 42, 43, 64, 65, 130, 150 };
+	u32 seed = 1, i, k;
+
+	for (i = 0; i < ARRAY_SIZE(skips); i++) {
+		struct cluster_node *node = cluster_voter(test, 1, 3);
+		struct paxos_log *log = &node->core.log;
+
+		log->window = 128;
+		decide_mixed(node, 40, &seed);
+		for (k = 0; k < ARRAY_SIZE(votes); k++)
+			vote_mixed(node, votes[k], &seed);
+		paxos_log_skip(log, skips[i], 0);
+		expect_true_use(node);
+	}
+}
+
+static void shared_no_op_counts_once(struct kunit *test)
+{
+	struct cluster_node *node = cluster_voter(test, 1, 3);
+	struct paxos_value *value = new_value(node, 0, PAXOS_KIND_NO_OP);
+	struct paxos_log *log = &node->core.log;
+	u32 seed = 1;
+
+	while (log->prefix < PAXOS_SLOTS_PER_PAGE)
+		choose_next(node, value);
+	paxos_value_put(value);
+	decide_mixed(node, 100, &seed);
+	paxos_log_trim(log, 70);
+	expect_true_use(node);
+}
+
+/* Otherwise the node would warn of a full log, refuse the lead, and hold back the leader. */
+static void log_is_not_full_just_after_a_trim(struct kunit *test)
+{
+	struct cluster_node *node = new_trimmed_node(test);
+
+	node->pool.limit = node->pool.used + node->pool.used / 10;
+	node->starved = true;
+	cluster_tick(node, 1);
+	KUNIT_EXPECT_TRUE(test, paxos_pool_is_nearly_full(&node->pool));
+	KUNIT_EXPECT_FALSE(test, paxos_log_is_nearly_full(&node->core.log));
+	KUNIT_EXPECT_EQ(test, node->alarms, 0);
 }
 
 static void random_messages_never_lower_the_prefix(struct kunit *test)
@@ -812,6 +950,10 @@ static struct kunit_case step_cases[] = {
 	KUNIT_CASE(trimmed_pages_do_not_count_as_used),
 	KUNIT_CASE(second_trim_does_not_count_as_used),
 	KUNIT_CASE(long_values_count_as_used_beside_short_trimmed_ones),
+	KUNIT_CASE(use_is_true_after_trims_of_mixed_sizes),
+	KUNIT_CASE(use_is_true_after_a_skip),
+	KUNIT_CASE(shared_no_op_counts_once),
+	KUNIT_CASE(log_is_not_full_just_after_a_trim),
 	KUNIT_CASE(released_value_is_reclaimed_by_the_next_step),
 	KUNIT_CASE(random_messages_never_lower_the_prefix),
 	{}

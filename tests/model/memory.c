@@ -635,7 +635,8 @@ void memory_scrub(void)
 			continue;
 		slot->record = 0;
 		memset(&slot->tally, 0, sizeof(slot->tally));
-		paxos_log_set_reassembly(&core->log, slot, NULL);
+		if (slot->reassembly.value)
+			paxos_log_set_reassembly(&core->log, slot, NULL);
 	}
 	paxos_pool_drain(&mem.pool);
 	for (s = 0; s < PAXOS_SPAN_MAX; s++)

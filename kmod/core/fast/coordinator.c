@@ -66,7 +66,7 @@ static bool needs_classic(const struct paxos_core *core)
 {
 	const struct paxos_options *options = &core->membership.options;
 
-	return core->grant.pace.limit || paxos_pool_is_nearly_full(core->log.pool) ||
+	return core->grant.pace.limit || paxos_log_is_nearly_full(&core->log) ||
 	       !paxos_quorum_has(options->voters & ~core->grant.stall.full, options->quorum.fast);
 }
 

@@ -28,7 +28,7 @@ static void answer_heartbeat(struct paxos_core *core, u8 from, const struct paxo
 	out->msg.heartbeat.promised = core->highest_promised;
 	out->msg.heartbeat.prefix = core->log.prefix;
 	out->msg.heartbeat.answer = true;
-	out->msg.heartbeat.full = paxos_pool_is_nearly_full(core->log.pool);
+	out->msg.heartbeat.full = paxos_log_is_nearly_full(&core->log);
 	out->msg.heartbeat.flush = max_t(u32, paxos_flush_us(core), core->volatile_store);
 	if (paxos_ballot_outbids(core->highest_promised, msg->heartbeat.ballot))
 		return;

@@ -28,7 +28,7 @@
 static bool is_full_behind_disk(const struct paxos_core *core)
 {
 	return core->waits_at && core->now - core->waits_at >= HUNG_MS + 2ULL * core->write_ms &&
-	       paxos_pool_is_nearly_full(core->log.pool);
+	       paxos_log_is_nearly_full(&core->log);
 }
 
 static bool has_work(const struct paxos_core *core)

@@ -10,6 +10,8 @@
 
 static_assert(sizeof(struct paxos_slot) * PAXOS_SLOTS_PER_PAGE <= PAXOS_CHUNK_PAGE_SIZE,
 	      "a page holds its slots");
+static_assert(offsetof(struct paxos_reassembly, value) >= sizeof(u64),
+	      "a slot's total does not look like a reassembly");
 
 /**
  * paxos_log_dir_size - get the length of the ring
@@ -176,6 +178,9 @@ void paxos_log_set_vote(struct paxos_log *log, struct paxos_slot *slot, u64 ball
 void paxos_log_set_reassembly(struct paxos_log *log, struct paxos_slot *slot,
 			      const struct paxos_reassembly *reassembly)
 {
+	/* It would overwrite the slot's total. */
+	if (PAXOS_VIOLATED(slot->instance <= log->prefix))
+		return;
 	swap_values(log, slot, &slot->reassembly.value, reassembly ? reassembly->value : NULL);
 	if (reassembly) {
 		struct paxos_value *value = slot->reassembly.value;
@@ -243,6 +248,33 @@ static void log_note_kind(struct paxos_log *log, const struct paxos_slot *slot)
 		log->horizon = max(log->horizon, slot->chosen->id.sequence);
 }
 
+/* Get the bytes that the values of a slot take from the pool. */
+static u64 slot_memory(const struct paxos_slot *slot)
+{
+	const struct paxos_value *vote = slot->vval, *parts = slot->reassembly.value;
+	u64 bytes = slot->chosen ? paxos_value_memory(slot->chosen) : 0;
+
+	if (vote && vote != slot->chosen)
+		bytes += paxos_value_memory(vote);
+	if (parts && parts != vote && parts != slot->chosen)
+		bytes += paxos_value_memory(parts);
+	return bytes;
+}
+
+/* A page counts with its last slot, because a trim must pass that one to free it. */
+static u64 page_memory(u64 instance)
+{
+	return instance % PAXOS_SLOTS_PER_PAGE ? 0 : PAXOS_CHUNK_PAGE_SIZE;
+}
+
+/* Get the part of slot_memory() that the previous slot has counted. A leader's no-ops share it. */
+static u64 shared_memory(const struct paxos_log *log, const struct paxos_slot *slot)
+{
+	const struct paxos_slot *before = paxos_log_find(log, slot->instance - 1);
+
+	return before && before->chosen == slot->chosen ? paxos_value_memory(slot->chosen) : 0;
+}
+
 /**
  * paxos_log_advance - move the decided prefix over chosen instances
  * @log: the log
@@ -264,6 +296,7 @@ u64 paxos_log_advance(struct paxos_log *log, const u8 identity[PAXOS_ID_BYTES], 
 	const u64 before = log->prefix;
 	struct paxos_slot *slot = paxos_log_find(log, before + 1);
 	u64 key[2], prefix = before, hash = log->hash, bytes = 0;
+	u64 total = log->total;
 
 	paxos_digest_key(key, identity);
 	for (; slot && slot->chosen; slot = paxos_log_after(log, slot, prefix)) {
@@ -273,11 +306,21 @@ u64 paxos_log_advance(struct paxos_log *log, const u8 identity[PAXOS_ID_BYTES], 
 			if (value->kind == PAXOS_KIND_MEMBERSHIP && slot->instance != change)
 				break;
 			log_note_kind(log, slot);
+			total -= shared_memory(log, slot);
 		}
 		hash = paxos_chain_next(hash, key, ++prefix, &value->id);
 		slot->hash = hash;
-		bytes += has_no_other(slot, value) ? value->length : paxos_log_slot_bytes(slot);
+		if (has_no_other(slot, value)) {
+			bytes += value->length;
+			total += paxos_value_memory(value);
+		} else {
+			bytes += paxos_log_slot_bytes(slot);
+			total += slot_memory(slot);
+		}
+		total += page_memory(prefix);
+		slot->total = total;
 	}
+	log->total = total;
 	log->prefix = prefix;
 	log->hash = hash;
 	log->open_bytes -= bytes;
@@ -293,14 +336,17 @@ static void slot_release(struct paxos_slot *slot)
 
 /*
  * The page at the trim point cannot be freed if some of its slots are above the trim point. Release
- * the values of its trimmed slots now, because the page may stay for a long time, and a full log
- * needs the memory of these values.
+ * the values of its trimmed slots, because the page may stay for a long time, and a full log needs
+ * the memory of these values. That waits for the earlier pages, so that memory is freed in order.
  */
 static void release_beside(struct paxos_log *log)
 {
 	u64 page = paxos_log_page(log->trim + 1), instance = page * PAXOS_SLOTS_PER_PAGE + 1;
 	struct paxos_slot *slot = *paxos_log_page_entry(log, page);
 
+	if (paxos_log_is_trimmed(log))
+		return;
+	log->freed_total = log->trim_total;
 	for (; slot && instance <= log->trim; instance++, slot++) {
 		if (slot->instance != instance)
 			continue;
@@ -327,8 +373,26 @@ void paxos_log_trim(struct paxos_log *log, u64 to)
 		return;
 	log->trim_hash = slot->hash;
 	log->trim = to;
+	log->trim_total = slot->total;
 	log->ceiling = log->pool->used;
 	release_beside(log);
+}
+
+/* Give totals to the open instances up to @to, which the prefix is about to skip. O(window) */
+static void count_skipped(struct paxos_log *log, u64 to)
+{
+	const u64 last = min(to, log->head * PAXOS_SLOTS_PER_PAGE);
+	u64 instance;
+
+	for (instance = log->prefix + 1; instance <= last; instance++) {
+		struct paxos_slot *slot = *paxos_log_page_entry(log, paxos_log_page(instance));
+
+		if (!slot)
+			continue;
+		slot += (instance - 1) % PAXOS_SLOTS_PER_PAGE;
+		log->total += slot_memory(slot) + page_memory(instance);
+		slot->total = log->total;
+	}
 }
 
 /**
@@ -347,6 +411,8 @@ void paxos_log_skip(struct paxos_log *log, u64 to, u64 hash)
 
 	if (PAXOS_VIOLATED(to <= log->prefix))
 		return;
+	count_skipped(log, to);
+	log->trim_total = log->total;
 	log->trim = to;
 	log->trim_hash = hash;
 	log->prefix = to;
@@ -379,6 +445,7 @@ static void page_release(struct paxos_log *log, u64 page)
 	}
 	for (i = 0; i < PAXOS_SLOTS_PER_PAGE; i++)
 		slot_release(&(*entry)[i]);
+	log->freed_total = (*entry)[PAXOS_SLOTS_PER_PAGE - 1].total;
 	paxos_pool_put(log->pool, PAXOS_CHUNK_PAGE, *entry);
 	*entry = NULL;
 }
@@ -404,6 +471,7 @@ bool paxos_log_reap(struct paxos_log *log, unsigned int budget)
 		page_release(log, log->tail);
 		log->tail++;
 	}
+	release_beside(log);
 	return log->tail < live;
 }
 

@@ -72,7 +72,9 @@ struct paxos_reassembly {
  *	paxos_core_record(). This node's answers wait until that record is durable. 0 = no answer
  *	has to wait.
  * @tally: votes that this node counts
- * @reassembly: a value that is being received
+ * @reassembly: a value that is being received; a slot with a chosen value has none
+ * @total: running sum of the log's memory up to this instance, valid up to the decided prefix. It
+ *	takes the place of the reassembly's ballot, because a page has no room for more.
  */
 struct paxos_slot {
 	u64 instance;
@@ -84,7 +86,10 @@ struct paxos_slot {
 	u64 hash;
 	u64 record;
 	struct paxos_tally tally;
-	struct paxos_reassembly reassembly;
+	union {
+		struct paxos_reassembly reassembly;
+		u64 total;
+	};
 };
 
 /*
@@ -108,6 +113,9 @@ struct paxos_slot {
  * @head: one above the highest page that ever was in the ring
  * @ceiling: steps free trimmed pages while the pool uses more bytes than this, see reap.c
  * @top_at_tick: @top at the last tick that has freed pages
+ * @total: &paxos_slot.total at @prefix
+ * @trim_total: the same at @trim
+ * @freed_total: the same at the last instance whose memory was released
  * @trim: trim point: instances up to here are deleted
  * @trim_hash: running hash at @trim
  * @prefix: decided prefix: the values of all instances up to here are chosen and known
@@ -134,6 +142,9 @@ struct paxos_log {
 	u64 head;
 	u64 ceiling;
 	u64 top_at_tick;
+	u64 total;
+	u64 trim_total;
+	u64 freed_total;
 	u64 trim;
 	u64 trim_hash;
 	u64 prefix;
@@ -151,6 +162,18 @@ struct paxos_log {
 static inline bool paxos_log_is_trimmed(const struct paxos_log *log)
 {
 	return log->tail < log->trim / PAXOS_SLOTS_PER_PAGE;
+}
+
+/* Get the bytes that the log uses, without those of trimmed instances that wait to be freed. P22 */
+static inline u64 paxos_log_used(const struct paxos_log *log)
+{
+	return log->pool->used - min(log->pool->used, log->trim_total - log->freed_total);
+}
+
+/* Is less than an eighth of the log left, once its trimmed instances are freed? */
+static inline bool paxos_log_is_nearly_full(const struct paxos_log *log)
+{
+	return paxos_log_used(log) > log->pool->limit - log->pool->limit / 8;
 }
 
 static inline u64 paxos_log_page(u64 instance)

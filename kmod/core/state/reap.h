@@ -9,12 +9,5 @@
 #define PAXOS_REAP_PAGES	4
 
 void paxos_reap_step(struct paxos_log *log, bool ticks);
-u64 paxos_reap_pending(const struct paxos_log *log);
-
-/* Get the bytes that the log uses without its trimmed pages. */
-static inline u64 paxos_reap_used(const struct paxos_log *log)
-{
-	return log->pool->used - (paxos_log_is_trimmed(log) ? paxos_reap_pending(log) : 0);
-}
 
 #endif

@@ -44,7 +44,7 @@ static int auto_count_cb(const struct paxosnl_entry *entry, void *data)
 
 /*
  * Get the highest instance that the policy lets go, 0 = none. The group's log_used cannot tell: it
- * includes values in flight, and is an estimate while the kernel frees trimmed ones.
+ * includes values in flight.
  */
 uint64_t auto_unkept(struct eighths *e, const struct store *st)
 {
