@@ -201,6 +201,163 @@ static void ended_owner_leaves_the_other_backlogs_whole(struct kunit *test)
 	decide_all(c, FIT + 6);
 }
 
+/* Make a group whose @leader takes values, but decides none until end_stall(). */
+static struct cluster *new_stalled_group(struct kunit *test, u8 leader)
+{
+	struct cluster *c = cluster_new_group(test, 3);
+	u8 id;
+
+	cluster_lead(c, leader);
+	cluster_pass(c, 20);
+	c->node[1]->unlimited = true;
+	for (id = 1; id <= 3; id++)
+		cluster_core(c, id)->volatile_store = false;
+	return c;
+}
+
+/* End a write of each node's journal, which has taken @ms. */
+static void end_writes(struct cluster *c, u32 ms)
+{
+	u8 id;
+
+	for (id = 1; id <= 3; id++) {
+		const struct paxos_core *core = cluster_core(c, id);
+		struct paxos_event ev = {
+			.type = PAXOS_EVENT_DURABLE,
+			.durable = { .record = core->record, .batch = core->batch + 1, .ms = ms },
+		};
+
+		do
+			cluster_do(c, id, &ev);
+		while (ev.more);
+	}
+	cluster_settle(c);
+}
+
+static void expect_all_decided(struct cluster *c, u64 prefix)
+{
+	const struct paxos_submissions *all = &cluster_core(c, 2)->submissions;
+
+	KUNIT_EXPECT_EQ(c->test, cluster_core(c, 2)->log.prefix, prefix);
+	KUNIT_EXPECT_EQ(c->test, all->count, 0);
+	KUNIT_EXPECT_EQ(c->test, all->orphans, 0);
+	KUNIT_EXPECT_EQ(c->test, all->admission.admitted, 0);
+	cluster_no_alarm(c);
+}
+
+static void end_stall(struct cluster *c, u64 prefix)
+{
+	int i;
+
+	for (i = 0; i < 5; i++) {
+		end_writes(c, 10);
+		cluster_pass(c, 10);
+	}
+	expect_all_decided(c, prefix);
+}
+
+static u32 cost_at(struct paxos_core *core, u64 instance)
+{
+	return paxos_admission_cost(core, paxos_log_find(&core->log, instance)->vval);
+}
+
+/* Node 2 leads or follows. The writers end with long values, short ones, or both in flight. */
+static void values_of_ended_owners_count_until_they_are_decided(struct kunit *test)
+{
+	static const u32 lengths[][2] = { { LONG, LONG }, { LONG, SHORT }, { SHORT, SHORT } };
+	u32 i, k;
+
+	for (i = 0; i < 2 * ARRAY_SIZE(lengths); i++) {
+		const u8 leader = 1 + i % 2;
+		struct cluster *c = new_stalled_group(test, leader);
+		const struct paxos_admission *a = &cluster_core(c, 2)->submissions.admission;
+		const u32 most = PAXOS_ADMISSION_BASE * 9 / 8 + 2 * PAXOS_VALUE_MAX;
+		u32 cost = 0;
+		u64 n;
+
+		for (k = 0; k < 16; k++) {
+			submit_all(c, BULK + k, 4, lengths[i / 2][k % 2]);
+			cluster_pass(c, 2);
+			drop_owner(c, BULK + k);
+		}
+		for (n = 1; n < cluster_core(c, leader)->grant.next; n++)
+			cost += cost_at(cluster_core(c, leader), n);
+		KUNIT_EXPECT_EQ(test, a->admitted, cost);
+		KUNIT_EXPECT_GE(test, cost, PAXOS_ADMISSION_BASE);
+		KUNIT_EXPECT_LE(test, cost, most);
+		KUNIT_EXPECT_EQ(test, submit(c, BULK + k, 1, LONG), 0);
+		KUNIT_EXPECT_EQ(test, parked(c), 1);
+		end_stall(c, n);
+	}
+}
+
+/* The orphans must not keep the budget for ever, and are not sent again. */
+static void lost_values_of_an_ended_owner_give_their_budget_back(struct kunit *test)
+{
+	u8 leader;
+
+	for (leader = 1; leader <= 3; leader += 2) {
+		struct cluster *c = cluster_new_group(test, 3);
+
+		cluster_lead(c, 1);
+		cluster_pass(c, 20);
+		c->losing = BIT_ULL(PAXOS_WIRE_SUBMIT);
+		submit_all(c, BULK, FIT, LONG);
+		submit_all(c, OTHER, 2, LONG);
+		cluster_settle(c);
+		drop_owner(c, BULK);
+		KUNIT_EXPECT_GT(test, cluster_core(c, 2)->submissions.orphans, 0);
+		c->losing = 0;
+		if (leader != 1)
+			cluster_lead(c, leader);
+		cluster_pass(c, 500);
+		expect_all_decided(c, 2);
+		KUNIT_EXPECT_EQ(test, id_at(c, 1)->client, OTHER);
+	}
+}
+
+static void restarted_owner_takes_over_its_values_in_flight(struct kunit *test)
+{
+	u8 leader;
+
+	for (leader = 1; leader <= 2; leader++) {
+		struct cluster *c = new_stalled_group(test, leader);
+		struct cluster_node *node = c->node[1];
+		u32 i;
+
+		submit_all(c, BULK, 3, LONG);
+		cluster_pass(c, 2);
+		drop_owner(c, BULK);
+		submit_all(c, BULK, 4, LONG);
+		KUNIT_EXPECT_EQ(test, submit(c, BULK, 1, LONG), -EEXIST);
+		node->n_done = 0;
+		end_stall(c, 4);
+		KUNIT_ASSERT_EQ(test, node->n_done, 4);
+		for (i = 0; i < 4; i++) {
+			KUNIT_EXPECT_EQ(test, node->done[i]->owner, BULK);
+			KUNIT_EXPECT_EQ(test, node->done[i]->instance, i + 1);
+		}
+	}
+}
+
+static void refused_request_takes_over_no_value(struct kunit *test)
+{
+	struct cluster *c = new_stalled_group(test, 2);
+	struct paxos_value *value[] = {
+		make(c, 2, BULK, 1, SHORT), make(c, 2, BULK, 2, SHORT), make(c, 2, OTHER, 1, SHORT),
+	};
+	u32 i;
+
+	submit_all(c, BULK, 1, SHORT);
+	submit_all(c, OTHER, 1, SHORT);
+	drop_owner(c, BULK);
+	KUNIT_EXPECT_EQ(test, cluster_submit(c, 2, BULK, value, 3), -EEXIST);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->submissions.orphans, 1);
+	for (i = 0; i < ARRAY_SIZE(value); i++)
+		paxos_value_put(value[i]);
+	end_stall(c, 2);
+}
+
 /* The client has submitted the value at the leader, too. Try each place in a run of three. */
 static void parked_value_that_is_decided_ends(struct kunit *test)
 {
@@ -346,6 +503,10 @@ static struct kunit_case admission_cases[] = {
 	KUNIT_CASE(parked_value_cannot_be_submitted_again),
 	KUNIT_CASE(ended_owner_makes_room_for_parked_values),
 	KUNIT_CASE(ended_owner_leaves_the_other_backlogs_whole),
+	KUNIT_CASE(values_of_ended_owners_count_until_they_are_decided),
+	KUNIT_CASE(lost_values_of_an_ended_owner_give_their_budget_back),
+	KUNIT_CASE(restarted_owner_takes_over_its_values_in_flight),
+	KUNIT_CASE(refused_request_takes_over_no_value),
 	KUNIT_CASE(parked_value_that_is_decided_ends),
 	KUNIT_CASE(full_window_refuses_only_the_bulk_writer),
 	KUNIT_CASE(full_memory_refuses_only_the_bulk_writer),

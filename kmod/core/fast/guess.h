@@ -3,14 +3,7 @@
 #ifndef _PAXOS_CORE_GUESS_H
 #define _PAXOS_CORE_GUESS_H
 
-#include "state/state.h"
-
-/* Was a submission, which may be NULL, sent at the fast ballot of the present leader? */
-static inline bool paxos_guess_is_sent(const struct paxos_submissions *all,
-				       const struct paxos_submission *s)
-{
-	return s && s->ballot + 1 == all->ballot;
-}
+#include "state/submission.h"
 
 bool paxos_guess_push(struct paxos_core *core, struct paxos_outbox *ob);
 

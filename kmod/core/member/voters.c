@@ -288,12 +288,13 @@ static bool check_role(struct paxos_core *core, struct paxos_event *ev,
  * paxos_voters_change - change a node's role, or change the option "fast"
  * @core: the group
  * @ev: PAXOS_EVENT_CHANGE
+ * @ob: the outbox
  *
  * The change is submitted like a value. It has no effect if another change is decided first.
  *
  * Context: any, under the group's lock.
  */
-void paxos_voters_change(struct paxos_core *core, struct paxos_event *ev)
+void paxos_voters_change(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
 {
 	struct paxos_event submit = {
 		.type = PAXOS_EVENT_SUBMIT,
@@ -322,7 +323,7 @@ void paxos_voters_change(struct paxos_core *core, struct paxos_event *ev)
 	ev->change.submission->value = make_change(core, &options, node, role);
 	if (!ev->change.submission->value)
 		return paxos_refuse(ev, -EAGAIN, "no free memory: try again");
-	paxos_submission_take(core, &submit);
+	paxos_submission_take(core, &submit, ob);
 	if (!submit.error)
 		return;
 	paxos_value_put(ev->change.submission->value);

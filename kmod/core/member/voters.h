@@ -5,7 +5,7 @@
 
 #include "state/event.h"
 
-void paxos_voters_change(struct paxos_core *core, struct paxos_event *ev);
+void paxos_voters_change(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob);
 void paxos_voters_tick(struct paxos_core *core, struct paxos_outbox *ob);
 
 #endif

@@ -36,9 +36,19 @@ static inline u64 paxos_submission_room(const struct paxos_core *core)
 	return share - min(share, memory);
 }
 
-void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev);
+/* Was a submission, which may be NULL, sent at the fast ballot of the present leader? */
+static inline bool paxos_guess_is_sent(const struct paxos_submissions *all,
+				       const struct paxos_submission *s)
+{
+	return s && s->ballot + 1 == all->ballot;
+}
+
+void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev,
+			   struct paxos_outbox *ob);
 void paxos_submission_admit(struct paxos_core *core);
 bool paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outbox *ob);
+void paxos_submission_drop_orphans(struct paxos_core *core, struct paxos_submission *s,
+				   struct paxos_outbox *ob);
 void paxos_submission_drop_all(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_submission_drop_relayed(struct paxos_core *core);
 void paxos_submission_give_up_damaged(struct paxos_core *core, struct paxos_submission *s,

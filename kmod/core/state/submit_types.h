@@ -41,6 +41,7 @@
  * @repaired: the last transmission was due to @lost
  * @lost: the leader has reported @number as missing, and the value has yet to be repeated
  * @parked: it waits in &struct paxos_admission, and not in the queue
+ * @orphan: its program has ended while the value was in flight
  *
  * For a value of a local program, the caller of paxos_step() allocates the submission. For a value
  * that this node relays, the core takes the memory from the pool.
@@ -67,6 +68,7 @@ struct paxos_submission {
 	bool repaired;
 	bool lost;
 	bool parked;
+	bool orphan;
 };
 
 /**
@@ -125,6 +127,7 @@ struct paxos_index {
  * @first_unacked: first submission that the leader has not acknowledged
  * @fresh: first submission that came in this step, NULL = none
  * @count: number of submissions from this node's programs
+ * @orphans: how many of these are in flight for a program that has ended
  * @relayed: number of submissions that this node relays for other members
  * @memory: bytes that the values of all submissions take from the pool
  * @relay: member that forwards the values to the leader, 0 = this node sends to the leader
@@ -150,7 +153,7 @@ struct paxos_index {
  * @decided_ns: time when the decided prefix last rose
  * @full: the leader has no room now
  * @held: @next_to_send waits until earlier values are decided, or until a flow has room
- * @repairs: some submission may be marked as lost
+ * @repairs: some submission may be marked as lost, or @next_to_send has gone back
  * @retry: when @first_unacked is overdue
  */
 struct paxos_submissions {
@@ -162,6 +165,7 @@ struct paxos_submissions {
 	struct paxos_submission *first_unacked;
 	struct paxos_submission *fresh;
 	u32 count;
+	u32 orphans;
 	u32 relayed;
 	u64 memory;
 	u8 relay;

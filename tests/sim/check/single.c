@@ -24,6 +24,8 @@ static void check_admission(struct sim *sim, const struct sim_node *node)
 		sim_fail(sim, "single: node %u parks a value while its budget has room", node->id);
 	if (!all->oldest && (all->admission.admitted || all->admission.sample.timed))
 		sim_fail(sim, "single: node %u counts admitted values in an empty queue", node->id);
+	if (all->orphans > all->count - all->admission.parked)
+		sim_fail(sim, "single: node %u counts orphans that are not in its queue", node->id);
 }
 
 /*
