@@ -859,8 +859,8 @@ def follow_remedies(group, winner):
             assert "move its store.mdb away" in fault["remedy"]
             replace_store(server)
     group.await_health()
-    assert not any(server.data.joinpath("store.mdb.difference").exists()
-                   for server in group.servers)
+    for server in group.servers:
+        wait_for(lambda: not server.data.joinpath("store.mdb.difference").exists())
 
 
 def is_held(server):

@@ -450,7 +450,7 @@ void scrub_begin(void)
 	find_difference();
 	server.is_outvoted = files_position().instance && marks_say_outvoted();
 	if (server.is_outvoted)
-		say("%s: the store is outvoted, and serves when a majority of the voters agrees with it",
+		say("%s: the store is outvoted, and serves when it is confirmed",
 		    server.options.group);
 	if (server.store->orphan.revision)
 		name_key("the store lacks the lease of", server.store->orphan);

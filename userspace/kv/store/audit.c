@@ -85,7 +85,9 @@ void audit_begin(struct audit *a, const struct audit_view *v, bool is_outvoted)
 	struct audit next = {
 		.active_at = v->now, .heard_at = v->now, .begun_at = v->now, .is_new = true,
 		.is_requested = a->is_requested, .is_outvoted = is_outvoted,
-		.agreed_at = a->agreed_at, .difference = a->difference, .owes_news = a->owes_news,
+		.agreed_at = a->agreed_at, .difference = a->difference,
+		/* The server may have ended before the log had its news. */
+		.owes_news = a->owes_news || a->difference.parties,
 	};
 
 	memcpy(next.rebuilds_until, a->rebuilds_until, sizeof(next.rebuilds_until));
@@ -419,7 +421,8 @@ enum audit_action audit_apply(struct audit *a, const struct audit_view *v, uint6
 	if (!decode(value, &m))
 		return AUDIT_NOTHING;
 	catch_up(a, v);
-	if (m.verb == NEWS)
+	/* News of a later round than its own instance is from a log that has been replaced. */
+	if (m.verb == NEWS && m.instance < instance)
 		take_news(a, v, &m);
 	if (m.verb == REPLY)
 		take_answer(a, v, instance, &m);

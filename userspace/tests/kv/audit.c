@@ -801,6 +801,26 @@ static void e23_a_snapshot_from_before_the_report_gives_no_vote(void)
 	check(!h[1].audit.is_outvoted && is_held(&h[3]));
 }
 
+static void e23_news_that_a_restart_has_lost_is_sent_again(void)
+{
+	struct host *h = begin(3, HOUR);
+	struct snapshot early;
+
+	pass(MINUTE);
+	h[3].is_up = false;
+	h[2].digest++;
+	early = save(&h[2]);
+	request(&h[2]);
+	while (!differing(&h[1]) || !differing(&h[2]))
+		pass(TICK);
+	restart(&h[1]);
+	restart(&h[2]);
+	pass(MINUTE);
+	load(&h[3], early, false);
+	pass(HOUR);
+	check(!h[1].audit.is_outvoted && is_held(&h[3]));
+}
+
 static void e23_a_copy_votes_on_a_later_difference(void)
 {
 	struct host *h = begin(3, HOUR);
@@ -1123,6 +1143,7 @@ int main(void)
 	run(e22_a_copy_that_nobody_has_seen_outlasts_the_difference);
 	run(e23_a_copy_breaks_no_tie);
 	run(e23_a_snapshot_from_before_the_report_gives_no_vote);
+	run(e23_news_that_a_restart_has_lost_is_sent_again);
 	run(e23_a_copy_votes_on_a_later_difference);
 	run(e24_a_catch_up_ends_no_tie);
 	run(e24_the_catch_up_of_an_outvoted_server_leaves_the_fault);
