@@ -42,6 +42,8 @@ static void fill_status(const struct paxos_group *group, struct paxos_channel_st
 		s->state |= PAXOS_CHANNEL_JOINED;
 	if (paxos_catchup_needs_snapshot(core))
 		s->state |= PAXOS_CHANNEL_NEEDS_SNAPSHOT;
+	if (core->divergence.marked)
+		s->state |= PAXOS_CHANNEL_DIVERGED;
 	s->node = core->config.node;
 	s->recoveries = core->descent.jumps;
 	s->trim_policy = group->trimming.policy;

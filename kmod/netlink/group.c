@@ -380,6 +380,13 @@ int paxos_nl_group_clear_doit(struct sk_buff *skb, struct genl_info *info)
 	return paxos_nl_step(info, &event);
 }
 
+int paxos_nl_group_copy_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_COPY };
+
+	return paxos_nl_step(info, &event);
+}
+
 int paxos_nl_group_trim_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_event event = { .type = PAXOS_EVENT_TRIM };

@@ -176,3 +176,18 @@ int paxos_nl_member_role_doit(struct sk_buff *skb, struct genl_info *info)
 	       paxos_owner_submits(group, info->snd_portid, info->extack) ? :
 	       paxos_submit_change(group, info->snd_portid, &event, info->extack);
 }
+
+int paxos_nl_member_compared_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_COMPARED,
+		.compared.differs = nla_get_flag(info->attrs[PAXOS_A_MEMBER_DIVERGED]),
+	};
+	u64 number = 0;
+	const int error = get_node(info, &event.compared.node) ? :
+			  paxos_nl_get_u64(info, PAXOS_A_MEMBER_PREFIX, "the prefix is missing",
+					   &number);
+
+	event.compared.instance = paxos_group_instance(paxos_nl_group(info), number, false);
+	return error ? : paxos_nl_step(info, &event);
+}

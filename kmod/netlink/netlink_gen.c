@@ -359,8 +359,23 @@ static const struct nla_policy paxos_leader_expect_nl_policy[PAXOS_A_LEADER_GROU
 	[PAXOS_A_LEADER_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
 };
 
+/* PAXOS_CMD_MEMBER_COMPARED - do */
+static const struct nla_policy paxos_member_compared_nl_policy[PAXOS_A_MEMBER_DIVERGED + 1] = {
+	[PAXOS_A_MEMBER_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_MEMBER_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+	[PAXOS_A_MEMBER_NODE] = NLA_POLICY_RANGE(NLA_U32, 1, PAXOS_NODE_MAX),
+	[PAXOS_A_MEMBER_PREFIX] = { .type = NLA_U64, },
+	[PAXOS_A_MEMBER_DIVERGED] = { .type = NLA_FLAG, },
+};
+
+/* PAXOS_CMD_GROUP_COPY - do */
+static const struct nla_policy paxos_group_copy_nl_policy[PAXOS_A_GROUP_NAME + 1] = {
+	[PAXOS_A_GROUP_ID] = { .type = NLA_U32, },
+	[PAXOS_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = PAXOS_NAME_MAX, },
+};
+
 /* Ops table for paxos */
-const struct genl_ops paxos_nl_ops[39] = {
+const struct genl_ops paxos_nl_ops[41] = {
 	{
 		.cmd		= PAXOS_CMD_GROUP_GET,
 		.doit		= paxos_nl_group_get_doit,
@@ -634,6 +649,20 @@ const struct genl_ops paxos_nl_ops[39] = {
 		.doit		= paxos_nl_leader_expect_doit,
 		.policy		= paxos_leader_expect_nl_policy,
 		.maxattr	= PAXOS_A_LEADER_GROUP_NAME,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_MEMBER_COMPARED,
+		.doit		= paxos_nl_member_compared_doit,
+		.policy		= paxos_member_compared_nl_policy,
+		.maxattr	= PAXOS_A_MEMBER_DIVERGED,
+		.flags		= GENL_UNS_ADMIN_PERM,
+	},
+	{
+		.cmd		= PAXOS_CMD_GROUP_COPY,
+		.doit		= paxos_nl_group_copy_doit,
+		.policy		= paxos_group_copy_nl_policy,
+		.maxattr	= PAXOS_A_GROUP_NAME,
 		.flags		= GENL_UNS_ADMIN_PERM,
 	},
 };

@@ -13,7 +13,7 @@
 #include <linux/paxos.h>
 
 /* Ops table for paxos */
-extern const struct genl_ops paxos_nl_ops[39];
+extern const struct genl_ops paxos_nl_ops[41];
 
 int paxos_nl_group_get_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_group_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
@@ -63,5 +63,7 @@ int paxos_nl_leader_abstain_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_group_scrub_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_group_clear_doit(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_leader_expect_doit(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_member_compared_doit(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_group_copy_doit(struct sk_buff *skb, struct genl_info *info);
 
 #endif /* _LINUX_PAXOS_GEN_H */

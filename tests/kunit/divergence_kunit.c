@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tests of the mark that a divergence leaves. P21a to P21c, P39 */
+/* Tests of the mark that a divergence leaves. P21a to P21e, P39 */
 
 #include "core/member/change.h"
 #include "core/state/divergence.h"
@@ -379,6 +379,74 @@ static void copy_of_the_minority_gets_no_vote(struct kunit *test)
 	expect_service(c, 1, 0);
 }
 
+static int compared(struct cluster *c, u8 id, u8 member, u64 instance, bool differs)
+{
+	struct paxos_event ev = {
+		.type = PAXOS_EVENT_COMPARED,
+		.compared = { instance, member, differs },
+	};
+
+	cluster_do(c, id, &ev);
+	return ev.error;
+}
+
+static void result_of_a_program_counts_for_a_trimmed_instance(struct kunit *test)
+{
+	struct cluster *c = split(test, 3);
+
+	c->losing = BIT_ULL(PAXOS_WIRE_HELLO);
+	cluster_trim(c, 1, 3, 0);
+	KUNIT_EXPECT_EQ(test, compared(c, 1, 4, 2, true), -ENOENT);
+	KUNIT_EXPECT_EQ(test, compared(c, 1, 3, 0, true), -ENODATA);
+	KUNIT_EXPECT_EQ(test, compared(c, 1, 3, 4, true), -ENODATA);
+	KUNIT_EXPECT_EQ(test, compared(c, 1, 2, 2, false), 0);
+	KUNIT_EXPECT_FALSE(test, is_marked(c, 1));
+	KUNIT_EXPECT_EQ(test, compared(c, 1, 3, 2, true), 0);
+	KUNIT_EXPECT_EQ(test, paxos_divergence_differing(cluster_core(c, 1)), 4);
+	KUNIT_EXPECT_EQ(test, compared(c, 1, 2, 1, false), 0);
+	expect_service(c, 1, -EAGAIN);
+	KUNIT_EXPECT_EQ(test, compared(c, 1, 2, 2, false), 0);
+	expect_service(c, 1, 0);
+}
+
+/* Node 3 has given up the other log, and copies a snapshot of the majority. */
+static struct cluster *copy(struct kunit *test)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_COPY };
+	struct cluster *c = diverge(test, 3);
+
+	lose_state(c, 3);
+	cluster_do(c, 3, &ev);
+	KUNIT_EXPECT_EQ(test, ev.error, -EPERM);
+	run(c, PAXOS_HELLO_MS);
+	ev = (struct paxos_event){ .type = PAXOS_EVENT_COPY };
+	cluster_do(c, 3, &ev);
+	KUNIT_ASSERT_EQ(test, ev.error, 0);
+	run(c, RETURN_TIME);
+	KUNIT_EXPECT_TRUE(test, is_marked(c, 3));
+	KUNIT_EXPECT_FALSE(test, votes(c, 3));
+	expect_service(c, 3, 0);
+	return c;
+}
+
+static void copy_gets_its_vote_back_on_request(struct kunit *test)
+{
+	struct cluster *c = copy(test);
+
+	KUNIT_EXPECT_EQ(test, cluster_change(c, 3, 3, PAXOS_ROLE_VOTER), 0);
+	run(c, RETURN_TIME);
+	KUNIT_EXPECT_TRUE(test, votes(c, 3));
+}
+
+static void copy_gets_its_vote_back_when_it_is_cleared(struct kunit *test)
+{
+	struct cluster *c = copy(test);
+
+	KUNIT_EXPECT_EQ(test, clear(c, 3), 0);
+	run(c, RETURN_TIME);
+	KUNIT_EXPECT_TRUE(test, votes(c, 3));
+}
+
 /* The longer log of node 2 is no reason to give up that of node 3. */
 static void minority_serves_after_its_recovery(struct kunit *test)
 {
@@ -428,6 +496,9 @@ static struct kunit_case divergence_cases[] = {
 	KUNIT_CASE(voter_without_state_breaks_no_tie),
 	KUNIT_CASE(loser_gets_its_vote_back_despite_the_mark),
 	KUNIT_CASE(copy_of_the_minority_gets_no_vote),
+	KUNIT_CASE(result_of_a_program_counts_for_a_trimmed_instance),
+	KUNIT_CASE(copy_gets_its_vote_back_on_request),
+	KUNIT_CASE(copy_gets_its_vote_back_when_it_is_cleared),
 	KUNIT_CASE(minority_serves_after_its_recovery),
 	KUNIT_CASE(minority_cannot_clear_its_mark_alone),
 	{}

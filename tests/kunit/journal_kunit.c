@@ -1166,6 +1166,7 @@ static void report_hash(struct bed *b, u8 from, u64 hash)
 static void mark_outlasts_trims_and_crashes_until_it_is_cleared(struct kunit *test)
 {
 	struct paxos_event clear = { .type = PAXOS_EVENT_CLEAR };
+	struct paxos_event copy = { .type = PAXOS_EVENT_COPY };
 	struct bed *b = new_bed(test);
 
 	put(b, 1, 0, 11, 8);
@@ -1173,10 +1174,12 @@ static void mark_outlasts_trims_and_crashes_until_it_is_cleared(struct kunit *te
 	report_hash(b, 3, b->core->log.hash + 1);
 	KUNIT_EXPECT_EQ(test, paxos_journal_deadline(&b->j, b->core), 0);
 	paxos_divergence_equivocate(b->core, 3, 1, b->node->ob);
+	cluster_step(b->node, &copy);
 	KUNIT_ASSERT_EQ(test, trim(b, 1, true), 0);
 	write_all(b);
 	restart(b);
 	KUNIT_EXPECT_TRUE(test, b->core->divergence.equivocated);
+	KUNIT_EXPECT_TRUE(test, b->core->divergence.copied);
 	KUNIT_EXPECT_FALSE(test, paxos_divergence_serves(b->core));
 	report_hash(b, 2, b->core->log.hash);
 	KUNIT_EXPECT_TRUE(test, paxos_divergence_serves(b->core));
@@ -1184,6 +1187,7 @@ static void mark_outlasts_trims_and_crashes_until_it_is_cleared(struct kunit *te
 	write_all(b);
 	restart(b);
 	KUNIT_EXPECT_FALSE(test, b->core->divergence.marked || b->core->divergence.equivocated);
+	KUNIT_EXPECT_FALSE(test, b->core->divergence.copied);
 }
 
 static void vote_in_flight_is_not_sent_after_a_late_witness(struct kunit *test)

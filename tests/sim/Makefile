@@ -12,7 +12,7 @@ CC := gcc
 own := $(wildcard *.c check/*.c latency/*.c)
 judge := $(patsubst %,lin/%.o,history search memo text model register counter lock log once)
 objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)) \
-	$(patsubst %,lib/%.o,logic/election logic/placement logic/proposer logic/rule) \
+	$(patsubst %,lib/logic/%.o,election placement proposer rule source) \
 	lib/netlink/name.o port/port.o port/cipher.o $(own:%.c=sim/%.o) $(judge)
 
 CPPFLAGS := -I$(CORE) -I$(top)/uapi -I$(LIB) -I. -DPAXOS_TEST

@@ -119,7 +119,6 @@ struct sum {
 	uint64_t given_up;
 	uint64_t forgot;
 	uint64_t reported;
-	uint64_t overwritten;
 	uint64_t fast[PAXOS_FAST_COUNTER_COUNT];
 };
 
@@ -153,7 +152,6 @@ static void add_run(struct sum *sum, const struct sim_order *order)
 	sum->given_up += sim->given_up;
 	sum->forgot += sim->forgot;
 	sum->reported += sim->reported;
-	sum->overwritten += sim->overwritten && !sim->reported;
 	if (sim->failed) {
 		sum->failed++;
 		printf("not ok - seed %llu: %s\n", (unsigned long long)order->seed, sim->what);
@@ -215,9 +213,8 @@ static int run_many(struct sim_order *order, uint64_t seeds)
 	if (order->value[KNOB_fast])
 		print_fast(&sum);
 	if (order->value[KNOB_forget])
-		printf("# %llu runs have lost flushed writes; %llu have reported a divergence, and a snapshot has hidden one in %llu\n",
-		       (unsigned long long)sum.forgot, (unsigned long long)sum.reported,
-		       (unsigned long long)sum.overwritten);
+		printf("# %llu runs have lost flushed writes; %llu have reported a divergence\n",
+		       (unsigned long long)sum.forgot, (unsigned long long)sum.reported);
 	printf("# gave up on the linearizability of %llu of %llu runs\n",
 	       (unsigned long long)sum.given_up, (unsigned long long)sum.runs);
 	too_many = sum.given_up > 1 + sum.runs / GIVE_UP;

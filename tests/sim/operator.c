@@ -134,7 +134,7 @@ static bool trim(struct sim *sim, struct sim_node *node, uint64_t to, bool force
 {
 	struct paxos_event ev = { .type = PAXOS_EVENT_TRIM, .trim = { to, force } };
 
-	node_step(sim, node, &ev);
+	helper_trim(sim, node, &ev);
 	if (!ev.error)
 		sim_note(sim, "node %u is trimmed to %llu%s", node->id, (unsigned long long)to,
 			 force ? " by force" : "");

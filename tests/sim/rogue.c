@@ -151,7 +151,7 @@ static void trim(struct sim *sim, struct sim_rogue *r)
 	if (!sim->plan.trim)
 		return;
 	ev.trim.to = rng_below(&r->rng, node->core.log.prefix + 3);
-	node_step(sim, node, &ev);
+	helper_trim(sim, node, &ev);
 }
 
 /* Try to remove a voter from a group that is in use. The node must refuse this request. */

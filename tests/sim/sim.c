@@ -386,6 +386,7 @@ static void run(struct sim *sim)
 	submitters_free(sim);
 	queue_free(sim);
 	check_free(sim);
+	helper_free(sim);
 	free(sim->damage);
 }
 

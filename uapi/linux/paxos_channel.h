@@ -154,12 +154,14 @@ struct paxos_channel_call {
 #define PAXOS_CHANNEL_NEWS		1	/* the channel had news before this call */
 #define PAXOS_CHANNEL_JOINED		2	/* the node has the group's identity */
 #define PAXOS_CHANNEL_NEEDS_SNAPSHOT	4	/* the members have trimmed what the node lacks */
+#define PAXOS_CHANNEL_DIVERGED		8	/* the node has the fault diverged */
 
 /**
  * struct paxos_channel_status - get the state of the group
  * @call: see &struct paxos_channel_call
  * @flags: PAXOS_CHANNEL_CLEAR, PAXOS_CHANNEL_WATCH*; the kernel sets all later fields
- * @state: PAXOS_CHANNEL_NEWS, PAXOS_CHANNEL_JOINED, PAXOS_CHANNEL_NEEDS_SNAPSHOT
+ * @state: PAXOS_CHANNEL_NEWS, PAXOS_CHANNEL_JOINED, PAXOS_CHANNEL_NEEDS_SNAPSHOT,
+ *	PAXOS_CHANNEL_DIVERGED
  * @node: id of this node
  * @recoveries: how often the group was recovered
  * @trim_policy: enum paxos_trim_policy

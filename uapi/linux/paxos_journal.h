@@ -107,13 +107,15 @@ struct paxos_journal_slot {
 #define PAXOS_JOURNAL_DIVERGED	16	/* a member has had another log */
 #define PAXOS_JOURNAL_EQUIVOCATED 32	/* a member has proposed two values at one ballot */
 #define PAXOS_JOURNAL_OLD_VOTES	64	/* the node has voted with this old copy */
+#define PAXOS_JOURNAL_COPIED	128	/* the node has taken a snapshot during a divergence */
 
 /**
  * struct paxos_journal_node - the state of the node apart from its log
  * @incarnation: random number that identifies the state in the journal
  * @boot: how often the node started with this journal
  * @flags: PAXOS_JOURNAL_LIVE, PAXOS_JOURNAL_OLD, PAXOS_JOURNAL_REMOVED, PAXOS_JOURNAL_SETTLED,
- *	PAXOS_JOURNAL_DIVERGED, PAXOS_JOURNAL_EQUIVOCATED, PAXOS_JOURNAL_OLD_VOTES
+ *	PAXOS_JOURNAL_DIVERGED, PAXOS_JOURNAL_EQUIVOCATED, PAXOS_JOURNAL_OLD_VOTES,
+ *	PAXOS_JOURNAL_COPIED
  * @members: number of &struct paxos_journal_member that follow this struct
  * @voters: number of &struct paxos_wire_voter that follow the members, one for each voter of the
  *	first membership; 0 = the group has no identity yet

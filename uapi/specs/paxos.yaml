@@ -1015,6 +1015,10 @@ attribute-sets:
         doc: >-
           The member has reported a version before 0.8, so this node drops its datagrams
           until it restarts.
+      -
+        name: diverged
+        type: flag
+        doc: In member-compared, the running hashes differ.
   -
     name: entry
     name-prefix: paxos-a-entry-
@@ -2524,6 +2528,34 @@ operations:
           attributes:
             - group-id
             - group-name
+    -
+      name: member-compared
+      doc: >-
+        Report whether the member has this node's running hash at the instance prefix. The
+        kernel cannot compare an instance that either node has trimmed. The result counts like
+        that of a HELLO message.
+      attribute-set: member
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - group-id
+            - group-name
+            - node
+            - prefix
+            - diverged
+    -
+      name: group-copy
+      doc: >-
+        Report that this node takes a snapshot of a member that has the fault diverged. The
+        node gets that fault too. Until group-clear, only member-role gives it a vote back.
+      attribute-set: group
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - id
+            - name
 
 mcast-groups:
   list:

@@ -85,6 +85,7 @@ static uint64_t decided, trim, locked, closed, dumped, log_used;
 static int64_t ms;
 /* The errors of submissions and barriers, and of opening a channel that reads. */
 static int refusal, opening;
+static bool marked;	/* the nodes report that the logs have diverged */
 static uint8_t identity, policy;
 /* A restart raises @boot. A new journal also raises @incarnation. */
 static uint8_t boot, incarnation;
@@ -179,6 +180,7 @@ int __wrap_paxosnl_group_get(struct paxosnl *nl, const char *name, struct paxosn
 {
 	const uint64_t prefix = node_of(nl)->prefix;
 
+	nl->diverged = marked;
 	*g = (struct paxosnl_group){
 		.node = 1, .has_identity = true, .identity = { identity },
 		.has_incarnation = true, .incarnation = { identity, incarnation }, .boot = boot,
@@ -276,7 +278,8 @@ static void channel_status(struct paxosnl_channel *ch, struct paxos_channel_stat
 		ch->reported = prefix;
 	}
 	*s = (struct paxos_channel_status){
-		.state = s->state | PAXOS_CHANNEL_JOINED, .node = 1, .prefix = prefix, .trim = trim,
+		.state = s->state | PAXOS_CHANNEL_JOINED | (marked ? PAXOS_CHANNEL_DIVERGED : 0),
+		.node = 1, .prefix = prefix, .trim = trim,
 		.locked = MIN(locked, prefix), .closed = MIN(closed, prefix),
 		.log_size = LOG_SIZE, .log_used = log_used, .trim_policy = policy,
 		.barrier = ch->reached, .barrier_instance = ch->point,
@@ -475,6 +478,7 @@ static void begin(void)
 	refusal = 0;
 	opening = 0;
 	repeats = false;
+	marked = false;
 	policy = PAXOS_TRIM_MANUAL;
 	for (i = 0; i < NODES; i++) {
 		at(i);
@@ -1483,6 +1487,25 @@ static void application_keeps_its_state_if_it_has_missed_no_value(void)
 	check(!paxosnl_log_append(at(2), "a", "4", 1, NULL));
 	save_and_trim(1, 4);
 	check(!paxosnl_log_sync(at(0)) && a->total == 5 && a->loads == 1);
+}
+
+/* The snapshot has only sessions, which show no value after the application's state. P21f */
+static void unchecked_state_passes_nothing_during_a_divergence(void)
+{
+	int diverged;
+
+	for (diverged = 0; diverged <= 1; diverged++) {
+		begin();
+		serve(1, loader, NULL);
+		append_each(0, "12");
+		check(!paxosnl_log_sync(at(1)));
+		decide((struct paxosnl_entry){ .kind = PAXOS_KIND_NO_OP });
+		trim_all();
+		diverge(decided + 1, true);
+		marked = diverged;
+		paxosnl_log_set_timeout(at(1), 20);
+		check(!paxosnl_log_sync(at(1)) == !diverged);
+	}
 }
 
 /* This is the table that a snapshot of an earlier release gives. */
@@ -2502,6 +2525,7 @@ static void run_all(void)
 	run(command_of_a_second_application_is_not_submitted);
 	run(application_starts_empty_if_none_of_its_values_is_trimmed);
 	run(application_keeps_its_state_if_it_has_missed_no_value);
+	run(unchecked_state_passes_nothing_during_a_divergence);
 	run(snapshot_without_topics_proves_nothing);
 	run(full_table_of_topics_keeps_only_that_of_the_application);
 	run(supplied_state_forbids_an_empty_start);

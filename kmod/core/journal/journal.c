@@ -424,6 +424,8 @@ static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 	memcpy(w.incarnation, core->config.incarnation, PAXOS_ID_BYTES);
 	if (core->divergence.marked)
 		w.flags |= PAXOS_JOURNAL_DIVERGED;
+	if (core->divergence.copied)
+		w.flags |= PAXOS_JOURNAL_COPIED;
 	if (core->divergence.equivocated)
 		w.flags |= PAXOS_JOURNAL_EQUIVOCATED;
 	if (paxos_core_has_old_votes(core))

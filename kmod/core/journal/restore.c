@@ -358,6 +358,7 @@ static int restore_node(struct paxos_restore *r, struct paxos_core *core, struct
 	core->old_votes = w->flags & PAXOS_JOURNAL_OLD_VOTES;
 	core->divergence.equivocated = w->flags & PAXOS_JOURNAL_EQUIVOCATED;
 	core->divergence.marked = w->flags & PAXOS_JOURNAL_DIVERGED;
+	core->divergence.copied = w->flags & PAXOS_JOURNAL_COPIED;
 	core->divergence.instance = core->divergence.marked ? core->log.prefix : 0;
 	/*
 	 * The node may have stopped while it was copying its log to the head of the ring. Resume

@@ -178,6 +178,8 @@ const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 	case PAXOS_CAUSE_LEARNER:
 		return "this node is a learner, so its values need a leader";
 	case PAXOS_CAUSE_STATE_LOST:
+		if (core->divergence.copied)
+			return "this node has copied one of the diverged logs, so it does not vote until a winner is named";
 		return "this node lost its state, so it only learns until it gets its vote back";
 	default:
 		return paxos_hold_why(core);

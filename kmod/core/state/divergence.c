@@ -6,6 +6,9 @@
  *
  * A marked node goes on voting, because the difference may be one false HELLO (P39). But it serves
  * programs only while a majority of the voters has its log, so at most one log is served (P21b).
+ *
+ * HELLOs compare only instances that both logs still have. A node that needs a snapshot has none in
+ * common with the members, so their programs compare the hashes and report the result (P21d).
  */
 
 #include "divergence.h"
@@ -40,14 +43,12 @@ static void mark(struct paxos_core *core, u64 instance, struct paxos_outbox *ob)
 	set_fault(core, &core->divergence.marked, true, ob);
 }
 
-static void compare_hash(struct paxos_core *core, u8 from, u64 instance, u64 hash,
-			 struct paxos_outbox *ob)
+static void take_result(struct paxos_core *core, u8 from, u64 instance, bool matches,
+			struct paxos_outbox *ob)
 {
 	struct paxos_comparison *c = &paxos_core_peer(core, from)->comparison;
 
-	if (!instance || instance < core->log.trim)
-		return;
-	if (paxos_log_hash(&core->log, instance) == hash) {
+	if (matches) {
 		/* A delayed HELLO may match below the difference. */
 		if (instance >= c->instance) {
 			c->instance = instance;
@@ -64,6 +65,13 @@ static void compare_hash(struct paxos_core *core, u8 from, u64 instance, u64 has
 	raise_alarm(core, PAXOS_ALARM_DIVERGENCE, from, instance, !c->differs, ob);
 	c->instance = instance;
 	c->differs = true;
+}
+
+static void compare_hash(struct paxos_core *core, u8 from, u64 instance, u64 hash,
+			 struct paxos_outbox *ob)
+{
+	if (instance && instance >= core->log.trim)
+		take_result(core, from, instance, paxos_log_hash(&core->log, instance) == hash, ob);
 }
 
 /**
@@ -111,6 +119,34 @@ void paxos_divergence_compare_due(struct paxos_core *core, struct paxos_outbox *
 		c->ahead = 0;
 	}
 	core->divergence.due = due;
+}
+
+/* A program has compared this node's hash with that of a member. P21d */
+void paxos_divergence_compared(struct paxos_core *core, struct paxos_event *ev,
+			       struct paxos_outbox *ob)
+{
+	const struct paxos_peer *peer = paxos_core_peer(core, ev->compared.node);
+
+	if (!peer->present)
+		return paxos_refuse(ev, -ENOENT, "no such member");
+	if (!paxos_core_has_identity(core) || !peer->heard || paxos_core_is_stranger(core, peer))
+		return paxos_refuse(ev, -ENOTCONN, "the member is not known to be in this group");
+	if (!ev->compared.instance || ev->compared.instance > core->log.prefix)
+		return paxos_refuse(ev, -ENODATA, "the instance is not known to be decided");
+	take_result(core, ev->compared.node, ev->compared.instance, !ev->compared.differs, ob);
+}
+
+/*
+ * This node is about to copy a snapshot of a marked member. If it has lost its state, its HELLOs
+ * ask for no vote from now on, because that vote would confirm the log that it has copied. P21e
+ */
+void paxos_divergence_copy(struct paxos_core *core, struct paxos_event *ev, struct paxos_outbox *ob)
+{
+	if (!paxos_core_has_identity(core))
+		return paxos_refuse(ev, -EPERM, "the group has no identity yet: run group init");
+	if (!core->divergence.marked)
+		mark(core, core->log.prefix, ob);
+	set_fault(core, &core->divergence.copied, true, ob);
 }
 
 /* A snapshot has replaced the log. It may come from the other side, so the matches are void. */
@@ -222,5 +258,6 @@ void paxos_divergence_clear(struct paxos_core *core, struct paxos_event *ev,
 		return paxos_refuse(ev, -EBUSY, "no majority of the voters has this node's log");
 	d->instance = 0;
 	set_fault(core, &d->marked, false, ob);
+	set_fault(core, &d->copied, false, ob);
 	set_fault(core, &d->equivocated, false, ob);
 }

@@ -14,6 +14,10 @@ static inline void paxos_comparison_void_match(struct paxos_comparison *c)
 void paxos_divergence_hello(struct paxos_core *core, u8 from, u64 prefix, u64 hash,
 			    struct paxos_outbox *ob);
 void paxos_divergence_compare_due(struct paxos_core *core, struct paxos_outbox *ob);
+void paxos_divergence_compared(struct paxos_core *core, struct paxos_event *ev,
+			       struct paxos_outbox *ob);
+void paxos_divergence_copy(struct paxos_core *core, struct paxos_event *ev,
+			   struct paxos_outbox *ob);
 void paxos_divergence_skip(struct paxos_core *core, struct paxos_outbox *ob);
 void paxos_divergence_disagree(struct paxos_core *core, u8 from, u64 instance,
 			       struct paxos_outbox *ob);

@@ -42,6 +42,8 @@ enum paxos_event_type {
 	PAXOS_EVENT_ABSTAIN,	/* this node must not be handed the lead for a while */
 	PAXOS_EVENT_EXPECT,	/* the leader is about to resign to this node, by request */
 	PAXOS_EVENT_CLEAR,	/* the operator clears the mark of a divergence */
+	PAXOS_EVENT_COMPARED,	/* a program has compared the log with that of a member */
+	PAXOS_EVENT_COPY,	/* a program takes a snapshot of a marked member */
 };
 
 /**
@@ -95,6 +97,7 @@ enum paxos_event_type {
  *	of the new group's first instance; 0 = the core chooses it.
  * @restore: RESTORE: @value is chosen at the instance with this @number; the caller keeps its
  *	reference
+ * @compared: COMPARED: whether the running hash of the member @node @differs at @instance
  * @reason: result of MESSAGE: why the message was dropped
  * @more: result of DURABLE and DROP_OWNER: the step has done only a part of the work, so the caller
  *	must repeat the event
@@ -208,6 +211,11 @@ struct paxos_event {
 			struct paxos_value *value;
 			u64 number;
 		} restore;
+		struct {
+			u64 instance;
+			u8 node;
+			bool differs;
+		} compared;
 	};
 	enum paxos_reason reason;
 	bool more;

@@ -335,7 +335,7 @@ struct paxos_out *paxos_core_send_hello(struct paxos_core *core, u64 to, bool as
 	out->msg.hello.follows = core->leader.ballot;
 	out->msg.hello.hears = paxos_core_heard(core);
 	out->msg.hello.state = paxos_core_hangs(core) ? PAXOS_STATE_NON_VOTING : core->state;
-	out->msg.hello.manual = core->config.manual;
+	out->msg.hello.manual = core->config.manual || core->divergence.copied;
 	out->msg.hello.encrypt = core->config.encrypt;
 	out->msg.hello.journal = !core->volatile_store;
 	out->msg.hello.silenced = paxos_core_is_silenced(core) || paxos_core_hangs(core);

@@ -256,6 +256,12 @@ static void ask_rare(unsigned int member)
 	talk(socket, nlh);
 	nlh = begin_raw(&socket, PAXOS_CMD_LEADER_EXPECT);
 	talk(socket, nlh);
+	nlh = begin_raw(&socket, PAXOS_CMD_MEMBER_COMPARED);
+	mnl_attr_put_u32(nlh, PAXOS_A_MEMBER_NODE, member);
+	mnl_attr_put_u64(nlh, PAXOS_A_MEMBER_PREFIX, 1);
+	talk(socket, nlh);
+	nlh = begin_raw(&socket, PAXOS_CMD_GROUP_COPY);
+	talk(socket, nlh);
 	nlh = begin_raw(&socket, PAXOS_CMD_GROUP_CLEAR);
 	talk(socket, nlh);
 }

@@ -147,6 +147,8 @@ def leads(first):
     os.close(opened['fd'])
     nl.do('leader-ask', dict(GROUP))
     nl.do('leader-abstain', dict(GROUP, duration=1))
+    refused(errno.ENOENT, 'no such member', 'member-compared', node=9, prefix=1, diverged=True)
+    nl.do('group-copy', {'name': GROUP['group-name']})
     nl.do('group-clear', {'name': GROUP['group-name']})
     refused(errno.ESRCH, 'no candidate', 'leader-expect')
     leader = nl.do('leader-offer', dict(GROUP, priority=10, candidate=9))

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * P21a to P21c, in runs with the knob "forget". The logs may then differ, so this checker keeps the
- * tree of all logs that any node has had. A difference must be reported, unless a node that needs a
- * snapshot has replaced its log.
+ * P21a to P21e, in runs with the knob "forget". The logs may then differ, so this checker keeps the
+ * tree of all logs that any node has had. A difference must be reported, and no snapshot may
+ * replace one side of it or add a vote to it.
  */
 #include <stdlib.h>
 
@@ -44,6 +44,7 @@ struct claim {
  * @record: the record with the mark
  * @batch: the batch that has made the mark durable, 0 = none
  * @change: see &paxos_grant.change
+ * @disputed: @instance of the member whose snapshot is on its way, if that was marked; else 0
  * @claim: by node id - 1 of the sender
  */
 struct watched {
@@ -54,6 +55,7 @@ struct watched {
 	uint64_t record;
 	uint64_t batch;
 	uint64_t change;
+	uint64_t disputed;
 	struct claim claim[SIM_NODES];
 };
 
@@ -267,6 +269,32 @@ static void check_requests(struct sim *sim, struct sim_node *node, const struct 
 	w->change = node->core.grant.change;
 }
 
+/* P21d: @node has made a snapshot for another node. */
+static void check_source(struct sim *sim, struct sim_node *node, const struct paxos_event *ev)
+{
+	const struct watched *w = &sim->tree->node[node->id - 1];
+	uint32_t i;
+
+	check_service(sim, node, "sends a snapshot");
+	for (i = 0; i < sim->n_nodes; i++)
+		if (ev->base.bytes == &sim->node[i].base)
+			sim->tree->node[i].disputed = w->marked ? w->instance : 0;
+}
+
+/* P21d, P21e: @node has installed a snapshot, and had the log @before. */
+static void check_copy(struct sim *sim, struct sim_node *node, const struct link *before)
+{
+	const struct watched *w = &sim->tree->node[node->id - 1];
+	const struct paxos_core *core = &node->core;
+
+	if (conflict(before, w->last))
+		sim_fail(sim, "divergence: a snapshot replaces the other log of node %u", node->id);
+	else if (w->disputed && !core->divergence.copied)
+		sim_fail(sim, "divergence: node %u does not know that it is a copy", node->id);
+	else if (w->disputed > (before ? before->instance : 0) && core->state == PAXOS_STATE_VOTING)
+		sim_fail(sim, "divergence: a snapshot makes node %u a witness", node->id);
+}
+
 static void event(struct sim *sim, struct sim_node *node, const struct paxos_event *ev)
 {
 	const struct paxos_core *core = &node->core;
@@ -287,9 +315,14 @@ static void event(struct sim *sim, struct sim_node *node, const struct paxos_eve
 	    ev->reason == PAXOS_REASON_OK &&
 	    !memcmp(ev->message.header->identity, core->identity, PAXOS_ID_BYTES))
 		take_hello(w, node, ev->message.header, ev->message.msg);
-	/* In these runs, the helper installs only the snapshots that its node needs. */
-	if (conflict(before, w->last) && !w->marked)
-		sim->overwritten = true;
+	if (ev->type == PAXOS_EVENT_COMPARED && !ev->error && ev->compared.differs)
+		expect_mark(w, node, ev->compared.instance);
+	if (ev->type == PAXOS_EVENT_COPY)
+		expect_mark(w, node, core->log.prefix);
+	if (ev->type == PAXOS_EVENT_GET_BASE && !ev->error)
+		check_source(sim, node, ev);
+	if (ev->type == PAXOS_EVENT_SET_BASE && !ev->error)
+		check_copy(sim, node, before);
 	if (w->marked && !core->divergence.marked)
 		sim_fail(sim, "divergence: node %u lacks the mark for instance %llu", node->id,
 			 (unsigned long long)w->instance);

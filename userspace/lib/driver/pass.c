@@ -6,6 +6,7 @@
 #include <endian.h>
 #include <sys/param.h>
 
+#include "netlink/nl.h"
 #include "reader.h"
 
 /*
@@ -66,6 +67,9 @@ bool reader_pass(struct reader *r)
 
 	if (at >= r->st.group.trim || lineage_kept(&r->lineage.log, at) < at)
 		return false;
+	/* The state may be that of the other log. P21f */
+	if (r->st.nl->diverged && reader_is_unchecked(r))
+		return false;
 	found = !store_find_newest(&r->st, &s);
 	own = pass_is_own(r, &s);
 	state = s.has_state;
@@ -74,7 +78,7 @@ bool reader_pass(struct reader *r)
 	if (passed && state)
 		r->saved = s.instance;
 	/* Durable positions leave the last snapshot behind. */
-	if (s.instance < r->st.group.trim && (own || s.instance <= at))
+	if (s.instance < r->st.group.trim && ((own && trusts) || s.instance <= at))
 		state = false;
 	snapshot_close(&s);
 	if (passed || state || unchecked)

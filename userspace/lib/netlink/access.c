@@ -349,7 +349,7 @@ static int access_group_get(struct paxosnl *nl, const char *name, struct paxosnl
 		if (nl->source &&
 		    !paxosnl_channel_call(nl->source, PAXOS_CHANNEL_STATUS, &s.call) &&
 		    watch_lineage(&s) == a->lineage) {
-			watch_describe(g, &a->known, &s);
+			watch_describe(nl, g, &a->known, &s);
 			return access_check_local(nl, g);
 		}
 		access_drop_ended(nl);

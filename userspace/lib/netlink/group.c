@@ -121,6 +121,7 @@ void group_decode(struct paxosnl *nl, const struct nlmsghdr *nlh, struct paxosnl
 	nl->scrub_request = nl_u64(tb[PAXOS_A_GROUP_SCRUB_REQUEST]);
 	journal_decode(tb, &nl->journal);
 	nl->faults = nl_u32(tb[PAXOS_A_GROUP_FAULTS]);
+	nl->diverged = nl->faults & PAXOS_FAULT_DIVERGED;
 	nl->standing = nl_u32(tb[PAXOS_A_GROUP_STANDING]);
 	nl->diverged_at = nl_u64(tb[PAXOS_A_GROUP_DIVERGED_AT]);
 	nl->matching = nl_u64(tb[PAXOS_A_GROUP_MATCHING]);
@@ -366,6 +367,11 @@ int paxosnl_group_init(struct paxosnl *nl, const char *name)
 int group_clear_faults(struct paxosnl *nl, const char *name)
 {
 	return nl_talk(nl, group_request(nl, PAXOS_CMD_GROUP_CLEAR, name), NULL, NULL);
+}
+
+int group_note_copy(struct paxosnl *nl, const char *name)
+{
+	return nl_talk(nl, group_request(nl, PAXOS_CMD_GROUP_COPY, name), NULL, NULL);
 }
 
 static int group_recover_cb(struct paxosnl *nl, const struct nlmsghdr *nlh, void *data)

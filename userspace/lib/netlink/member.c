@@ -160,3 +160,14 @@ int paxosnl_member_del(struct paxosnl *nl, const char *group, uint32_t node)
 	return nl_talk(nl, member_request(nl, PAXOS_CMD_MEMBER_DEL, group, node),
 		       NULL, NULL);
 }
+
+int member_note_compared(struct paxosnl *nl, const char *group, uint32_t node, uint64_t instance,
+			 bool differs)
+{
+	struct nlmsghdr *nlh = member_request(nl, PAXOS_CMD_MEMBER_COMPARED, group, node);
+
+	mnl_attr_put_u64(nlh, PAXOS_A_MEMBER_PREFIX, instance);
+	if (differs)
+		mnl_attr_put(nlh, PAXOS_A_MEMBER_DIVERGED, 0, NULL);
+	return nl_talk(nl, nlh, NULL, NULL);
+}

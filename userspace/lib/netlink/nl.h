@@ -158,6 +158,7 @@ struct paxosnl {
 	uint64_t diverged_at;
 	uint64_t matching;
 	uint64_t differing;
+	bool diverged;			/* it has that fault; watch_group() sets this too */
 	char member_version[32];	/* of the member that was decoded last */
 	bool member_outdated;		/* that version is too old, so the member is refused */
 	bool member_leaves;		/* that member was removed, and is about to be forgotten */
@@ -222,6 +223,9 @@ int nl_errorf(struct paxosnl *nl, int error, const char *format, ...)
 uint32_t path_scrub_interval(const struct paxosnl_path *path);
 int group_request_scrub(struct paxosnl *nl, const char *name, uint64_t *request);
 int group_clear_faults(struct paxosnl *nl, const char *name);
+[[nodiscard]] int group_note_copy(struct paxosnl *nl, const char *name);
+[[nodiscard]] int member_note_compared(struct paxosnl *nl, const char *group, uint32_t node,
+				       uint64_t instance, bool differs);
 int group_recover_at(struct paxosnl *nl, const char *name, uint64_t jump, uint64_t instance[2]);
 void group_explain(struct paxosnl *nl, const char *name, int error, char *why, size_t size);
 

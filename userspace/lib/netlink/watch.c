@@ -286,9 +286,10 @@ static int watch_learn(struct paxosnl *nl, uint32_t lineage, struct paxosnl_grou
 	return 0;
 }
 
-void watch_describe(struct paxosnl_group *g, const struct paxosnl_group *known,
+void watch_describe(struct paxosnl *nl, struct paxosnl_group *g, const struct paxosnl_group *known,
 		    const struct paxos_channel_status *s)
 {
+	nl->diverged = s->state & PAXOS_CHANNEL_DIVERGED;
 	*g = *known;
 	g->has_identity = s->state & PAXOS_CHANNEL_JOINED;
 	g->needs_snapshot = s->state & PAXOS_CHANNEL_NEEDS_SNAPSHOT;
@@ -321,7 +322,7 @@ int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g)
 	w->offered = NULL;
 	if (w->lineage != watch_lineage(&s) && !nl_mode(nl)->bound)
 		return watch_learn(nl, watch_lineage(&s), g);
-	watch_describe(g, &w->known, &s);
+	watch_describe(nl, g, &w->known, &s);
 	return 0;
 }
 

@@ -30,7 +30,7 @@ int watch_hash(struct paxosnl *nl, const char *name, uint64_t instance, uint64_t
 [[nodiscard]] int watch_check_hash(struct paxosnl *nl, uint64_t instance, uint64_t hash);
 int watch_sync(struct paxosnl *nl, const char *name, uint32_t timeout, uint64_t *instance);
 uint32_t watch_lineage(const struct paxos_channel_status *s);
-void watch_describe(struct paxosnl_group *g, const struct paxosnl_group *known,
+void watch_describe(struct paxosnl *nl, struct paxosnl_group *g, const struct paxosnl_group *known,
 		    const struct paxos_channel_status *s);
 int watch_group(struct paxosnl *nl, const char *name, struct paxosnl_group *g);
 int watch_entries(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "cluster.h"
+#include "netlink/nl.h"
 #include "util/progress.h"
 #include "util/report.h"
 
@@ -174,13 +175,14 @@ static void await_snapshot(struct await *a, const struct paxosnl_group *group)
 
 /*
  * A recovered group has one voter. A node that was empty at that time keeps the role of its old
- * configuration until the voters change, although it has no vote to get back.
+ * configuration until the voters change, although it has no vote to get back. And a node that has
+ * copied a snapshot during a divergence gets its vote back only on request. P21e
  */
 static bool is_learner(const struct await *a, const struct paxosnl_group *group)
 {
 	return group->state == PAXOS_STATE_LEARNING ||
 	       (a->flags & AWAIT_PROMOTE && group->state == PAXOS_STATE_NON_VOTING &&
-		group->voters == 1);
+		(group->voters == 1 || a->ctl->nl->diverged));
 }
 
 static int await_step(struct await *a)

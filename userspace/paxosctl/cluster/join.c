@@ -594,7 +594,8 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 		return rc;
 	if (!founded && !s.founded)
 		flags |= AWAIT_FOUND | (wait ? 0 : AWAIT_LEAVE);
-	if (s.joining == s.spec.group.node)
+	if (s.joining == s.spec.group.node ||
+	    (j.words.winner && s.spec.group.role != PAXOS_ROLE_LEARNER))
 		flags |= AWAIT_PROMOTE;
 	if (*j.adopted.before)
 		flags |= AWAIT_TRY;

@@ -165,6 +165,13 @@ static int refuse_choice(void)
 	return EXIT_REFUSED;
 }
 
+/* Is the node marked, and not known to have the confirmed log of @winner? */
+static bool may_be_loser(const struct paxosnl *nl, uint32_t winner)
+{
+	return nl->diverged &&
+	       !(nl->standing == PAXOS_STANDING_CONFIRMED && nl->matching & nodes_only(winner));
+}
+
 /* Set @keeps if the node runs with a journal that works. That may be the one of an earlier run. */
 static int check_node(struct ctl *ctl, const struct stored *s, const struct replacement *r,
 		      bool *keeps)
@@ -183,7 +190,7 @@ static int check_node(struct ctl *ctl, const struct stored *s, const struct repl
 		return EXIT_REFUSED;
 	}
 	cause = group_cause(ctl->nl, &group);
-	differs = ctl->nl->faults & PAXOS_FAULT_DIVERGED || cause == PAXOS_CAUSE_OTHER_IDENTITY ||
+	differs = may_be_loser(ctl->nl, r->winner) || cause == PAXOS_CAUSE_OTHER_IDENTITY ||
 		  cause == PAXOS_CAUSE_SUPERSEDED;
 	if (!differs && cause != PAXOS_CAUSE_JOURNAL_BAD && cause != PAXOS_CAUSE_JOURNAL_FAILED &&
 	    path_may_exist(s->spec.journal)) {

@@ -6,6 +6,8 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "logic/source.h"
+#include "netlink/nl.h"
 #include "peer/lead.h"
 #include "peer/status.h"
 #include "run.h"
@@ -62,6 +64,24 @@ static int answer_move(struct transfer *t, struct store *st)
 	       moved_answer(st, t->fd, &move, &answer) ? : transfer_put(t, &answer, sizeof(answer));
 }
 
+static int answer_compare(struct transfer *t, struct store *st)
+{
+	const uint64_t length = HAS_HOLDINGS;
+	struct transfer_compared answer;
+	struct transfer_log log;
+
+	return transfer_put(t, &length, sizeof(length)) ? : transfer_get(t, &log, sizeof(log)) ? :
+	       compare_answer(st, &log, &answer) ? : transfer_put(t, &answer, sizeof(answer));
+}
+
+/* A receiver of release 0.8 does not ask first, and one that lacks only a state need not. P21d */
+static bool answer_may_send(struct store *st)
+{
+	struct paxosnl_group g;
+
+	return !paxosnl_group_get(st->nl, st->name, &g) && source_may_send(st->nl->standing);
+}
+
 static struct {
 	int fd;
 	uint64_t due;
@@ -94,7 +114,9 @@ static int answer_offer(struct transfer *t, struct store *st, const struct trans
 	signs = (typeof(signs)){ t->fd, now_ms() + SIGN_FIRST_MS };
 	sigaction(SIGVTALRM, &action, NULL);
 	setitimer(ITIMER_VIRTUAL, &often, NULL);
-	if (be64toh(want->state) == WANT_START)
+	if (!answer_may_send(st))
+		*s = (struct snapshot){ .fd = -1 };
+	else if (be64toh(want->state) == WANT_START)
 		offer_start(st, be64toh(want->least) - LEAST_BIAS, s);
 	else
 		offer_snapshot(st, be64toh(want->least), want->state, s);
@@ -146,6 +168,8 @@ int answer_member(struct transfer *t, struct store *st, const struct transfer_he
 		lead_answer(t, st, be64toh(want.least));
 		return 0;
 	}
+	if (be64toh(want.state) == WANT_COMPARE)
+		return answer_compare(t, st);
 	if (be64toh(want.state) == WANT_ANSWER)
 		return answer_search(t, st, be64toh(want.least));
 	t->recalls = store_quarantine(st).recalls;

@@ -78,6 +78,8 @@ const char *helper_why(const struct rebuild_status *status)
 		return "it has no snapshot that fits, see \"paxosctl snapshot show\" there";
 	case EILSEQ:
 		return "it has only a snapshot that the application here has found bad";
+	case ENOTRECOVERABLE:
+		return SOURCE_IS_UNFIT;
 	case ECONNREFUSED:
 		return "its service does not run, or a firewall rejects TCP";
 	case ENOSPC:

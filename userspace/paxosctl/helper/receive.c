@@ -49,7 +49,8 @@ static int child_ask(struct helper *h, const struct paxosnl_member *source, stru
 	if (rc || poll(&(struct pollfd){ t->fd, POLLOUT }, 1, 1000 * TCP_SILENT_S) <= 0)
 		return rc ? : -ETIMEDOUT;
 	h->st.nl->lock_patience = patience;
-	rc = tcp_connect_end(t->fd, 0) ? : transfer_ask(t, &h->st, h->machine.attempt.least, s);
+	rc = tcp_connect_end(t->fd, 0) ? : compare_check_source(&h->st, source, 0) ? :
+	     transfer_ask(t, &h->st, h->machine.attempt.least, s);
 	*e = (struct rebuild_event){
 		.instance = s->instance, .bytes = s->body, .has_state = s->has_state,
 	};
@@ -78,7 +79,8 @@ static int child_run(struct helper *h, const struct paxosnl_member *source)
 	rc = transfer_receive(&shared->t, &h->st, &s);
 	if (rc)
 		return rc;
-	rc = store_update(&h->st) ? : transfer_keep(&shared->t, &h->st, &s);
+	rc = compare_check_source(&h->st, source, s.instance) ? : store_update(&h->st) ? :
+	     transfer_keep(&shared->t, &h->st, &s);
 	snprintf(shared->text, sizeof(shared->text), "%s", rc ? paxosnl_error(h->st.nl) : "");
 	return rc;
 }

@@ -278,9 +278,11 @@ static int copy_state(struct store *st, const struct paxosnl_member *member, uin
 	store_find(st, &s);
 	least = MAX(least, MAX(st->group.trim, s.instance));
 	snapshot_close(&s);
-	t.fd = tcp_connect(st->nl, st->name, &member->address, 0);
+	t.fd = compare_check_source(st, member, 0) ? :
+	       tcp_connect(st->nl, st->name, &member->address, 0);
 	rc = t.fd < 0 ? t.fd : transfer_ask(&t, st, least, &s) ? : s.instance > most ? -ERANGE :
-	     transfer_receive(&t, st, &s) ? : transfer_keep(&t, st, &s);
+	     transfer_receive(&t, st, &s) ? : compare_check_source(st, member, s.instance) ? :
+	     transfer_keep(&t, st, &s);
 	if (rc)
 		unlink(store_path(st, t.file, path));
 	if (t.fd >= 0)

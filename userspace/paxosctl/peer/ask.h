@@ -56,6 +56,20 @@ int transfer_copy_state(struct store *st, const struct paxosnl_member *member, u
 /* Get a member that is up and keeps entries that this node has skipped, 0 = none. */
 uint32_t snapshot_kept_elsewhere(const struct store *st);
 
+/* compare.c */
+
+#define SOURCE_IS_UNFIT \
+	"the logs have diverged, and a snapshot from there could choose between them: follow \"Diverged logs\" in the manual"
+
+/*
+ * Returns -ENOTRECOVERABLE if this node must take no snapshot of the member. Call this after a
+ * transfer, with the instance that was @fetched. A call with 0 before it spares a futile one.
+ */
+[[nodiscard]]
+int compare_check_source(struct store *st, const struct paxosnl_member *member, uint64_t fetched);
+[[nodiscard]] int compare_answer(struct store *st, const struct transfer_log *log,
+				 struct transfer_compared *answer);
+
 /* moved.c */
 
 /* These numbers are on the wire. */

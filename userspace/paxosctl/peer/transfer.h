@@ -94,6 +94,20 @@ struct transfer_moved {
 	uint32_t pad;
 };
 
+/* The receiver is @node, and has the running hash @hash at its decided prefix. */
+struct transfer_log {
+	uint64_t node;
+	uint64_t prefix;
+	uint64_t hash;
+};
+
+/* See &struct source_answer. */
+struct transfer_compared {
+	uint64_t hashes;
+	uint64_t standing;
+	uint64_t is_witness;
+};
+
 /* Values of &transfer_want.state, apart from 0 and 1. */
 #define WANT_ANSWER	2	/* does the source know of an application? @least: an enum asking */
 #define WANT_HOLDINGS	3	/* what does it have? @least: one of HOLDINGS_* */
@@ -101,6 +115,7 @@ struct transfer_moved {
 #define WANT_MOVE	5	/* take the receiver's new address */
 #define WANT_STATUS	6	/* how is the source? See status.h. */
 #define WANT_LEAD	7	/* a question of a leadership transfer, see lead.h */
+#define WANT_COMPARE	8	/* compare the receiver's log */
 
 /* The answer to WANT_ANSWER with ASK_LASTING: no, and the source will tell when that changes. */
 #define LASTING_NO	UINT64_MAX
@@ -114,7 +129,7 @@ struct transfer_moved {
 /* Added to @least in questions that ask for no snapshot, see Documentation/spec/storage.rst. */
 #define LEAST_BIAS	0x8000000000000000ull
 
-/* In place of an index's length: a &struct transfer_holdings or a move follows. */
+/* In place of an index's length: a &struct transfer_holdings or the question follows. */
 #define HAS_HOLDINGS	UINT64_MAX
 #define HAS_COPY	(UINT64_MAX - 1)	/* a &struct transfer_copy follows the holdings */
 
@@ -166,6 +181,9 @@ int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct sn
 [[nodiscard]] int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
 [[nodiscard]] int transfer_get_holdings(struct transfer *t, struct holdings *h);
 [[nodiscard]]
+[[nodiscard]] int transfer_ask_compare(struct transfer *t, struct store *st,
+				       const struct transfer_log *log,
+				       struct transfer_compared *answer);
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer);
 uint64_t transfer_round_trip(const struct transfer *t);

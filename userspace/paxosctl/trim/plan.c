@@ -126,8 +126,7 @@ const char *plan_explain(struct store *st, const struct trim_view *v, struct sna
 	return paxosnl_error(st->nl);
 }
 
-/* Put on the disk what replaces the log up to the plan's limit. The action is a TRIM_BY_*. P22 */
-int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *plan)
+static int plan_flush(struct store *st, struct snapshot *s, const struct trim_plan *plan)
 {
 	const uint64_t to = plan->limit;
 
@@ -142,6 +141,16 @@ int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *p
 		return paxosnl_snapshot_save(st->nl, st->name, to, NULL, NULL);
 	/* Another program has saved the snapshot, and may not have flushed the directory yet. */
 	return store_flush(st);
+}
+
+/* Put on the disk what replaces the log up to the plan's limit. The action is a TRIM_BY_*. P22 */
+int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *plan)
+{
+	const int rc = plan_flush(st, s, plan);
+
+	if (!rc)
+		hashes_keep(st, plan->limit);
+	return rc;
 }
 
 /*

@@ -68,12 +68,15 @@ static struct trim_voters survey_pending(struct store *st, const struct paxosnl_
 				     next.options.quorum_2 };
 }
 
-/* Another host may have got the member's address, or the member another disk. */
+/*
+ * Another host may have got the member's address, or the member another disk. And the state of a
+ * log that has diverged replaces no entry of this one.
+ */
 static bool survey_trusts(const struct survey *sv, uint32_t i)
 {
 	const struct holdings *h = &sv->reply[i].has;
 
-	return h->extended && sv->member[i].has_incarnation &&
+	return h->extended && sv->member[i].has_incarnation && !(sv->st->nl->differing >> i & 1) &&
 	       !memcmp(h->identity, sv->st->group.identity, sizeof(h->identity)) &&
 	       !memcmp(h->incarnation, sv->member[i].incarnation, sizeof(h->incarnation));
 }

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A node that trims past a member keeps the running hashes at which that member's log may end. So
+ * the member can compare its log before a snapshot replaces it. P21d
+ *
+ * The file "hashes.N" of the member N is an array of records: the first instance, the last one, and
+ * the hash of each instance from the first on. A record that fails its check is not known.
+ */
+#include <endian.h>
+#include <fcntl.h>
+#include <sodium.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "logic/source.h"
+#include "netlink/watch.h"
+#include "trim.h"
+
+#define RECORDS		256	/* in one write */
+
+enum { PLACE_FIRST, PLACE_LAST, PLACE_HASHES };
+
+struct record {
+	uint64_t number;
+	uint64_t check;
+};
+
+/**
+ * struct hashes - an open file
+ * @st: the node
+ * @fd: the file, negative = none
+ * @first: its first instance
+ * @last: the last instance for which it has room
+ * @place: index in the file of @pending[0]
+ * @count: number of records in @pending
+ * @pending: records that are not written yet
+ */
+struct hashes {
+	const struct store *st;
+	int fd;
+	uint64_t first;
+	uint64_t last;
+	uint64_t place;
+	size_t count;
+	struct record pending[RECORDS];
+};
+
+static const char *hashes_path(const struct store *st, uint32_t node, char path[PATH_MAX])
+{
+	char name[32];
+
+	snprintf(name, sizeof(name), "hashes.%u", node);
+	return store_path(st, name, path);
+}
+
+/* The key voids the file of an earlier journal, which may have had another log. */
+static struct record record_of(const struct hashes *h, uint64_t place, uint64_t number)
+{
+	const uint64_t name = place < PLACE_HASHES ? place : h->first + place;
+	const uint64_t text[] = { htobe64(name), htobe64(number) };
+	struct record r = { .number = htobe64(number) };
+
+	crypto_shorthash_siphash24((uint8_t *)&r.check, (const uint8_t *)text, sizeof(text),
+				   h->st->group.incarnation);
+	return r;
+}
+
+/* Returns 0 if the record is not known. */
+static uint64_t hashes_read(const struct hashes *h, uint64_t place)
+{
+	struct record r;
+
+	if (pread(h->fd, &r, sizeof(r), (off_t)(place * sizeof(r))) != sizeof(r))
+		return 0;
+	return record_of(h, place, be64toh(r.number)).check == r.check ? be64toh(r.number) : 0;
+}
+
+static bool hashes_open(struct hashes *h, const char *path, int flags)
+{
+	h->fd = open(path, flags | O_NOFOLLOW | O_CLOEXEC, 0600);
+	h->first = hashes_read(h, PLACE_FIRST);
+	h->last = hashes_read(h, PLACE_LAST);
+	return h->first && h->last;
+}
+
+/* A trim must not depend on this file, so an error only leaves the records unknown. */
+static void hashes_flush(struct hashes *h)
+{
+	const size_t size = sizeof(struct record);
+
+	(void)snapshot_write_at(h->fd, h->pending, h->count * size, h->place * size);
+	h->count = 0;
+}
+
+static void hashes_write(struct hashes *h, uint64_t place, uint64_t number)
+{
+	if (h->count == RECORDS || place != h->place + h->count)
+		hashes_flush(h);
+	if (!h->count)
+		h->place = place;
+	h->pending[h->count++] = record_of(h, place, number);
+}
+
+static int hashes_entry_cb(const struct paxosnl_entry *entry, void *data)
+{
+	struct hashes *h = data;
+
+	if (entry->instance >= h->first && entry->instance <= h->last)
+		hashes_write(h, PLACE_HASHES + entry->instance - h->first, entry->hash);
+	return 0;
+}
+
+/* Add the hashes that a trim up to @to removes. That of the new trim point stays in the log. */
+static void hashes_add(struct hashes *h, uint64_t to)
+{
+	const struct store *st = h->st;
+	struct paxosnl_entry base = { .instance = st->group.trim };
+	const uint64_t from = MAX(h->first, base.instance + 1), upto = MIN(h->last, to);
+
+	if (base.instance && !watch_hash(st->nl, st->name, base.instance, &base.hash))
+		hashes_entry_cb(&base, h);
+	if (from <= upto)
+		watch_skim(st->nl, st->name, from, upto, hashes_entry_cb, h);
+	hashes_flush(h);
+}
+
+static void hashes_keep_for(struct store *st, const struct paxosnl_member *member, uint64_t to)
+{
+	const bool silent = member_is_silent(member);
+	const bool keeps_up = !silent && member->prefix >= st->group.trim;
+	const uint64_t least = source_least_prefix(member->prefix, silent);
+	struct hashes h = { .st = st };
+	char path[PATH_MAX];
+	bool begins;
+
+	hashes_path(st, member->node, path);
+	if (least && least >= st->group.trim)
+		unlink(path);
+	/* The snapshots need the room more. */
+	if (least >= to || store_lacks_room(st, (to - st->group.trim) * sizeof(struct record)))
+		return;
+	begins = !hashes_open(&h, path, O_RDWR | O_CREAT) ||
+		 (keeps_up && least > h.first + SOURCE_AHEAD_MAX);
+	if (h.fd < 0)
+		return;
+	if (begins)
+		h.first = MAX(MAX(least, st->group.trim), 1);
+	/* The end moves with the member's reports, so it stays while the member is away. */
+	if (begins || ((silent || keeps_up) && member->prefix + SOURCE_AHEAD_MAX > h.last)) {
+		h.last = MAX(st->group.prefix, member->prefix) + SOURCE_AHEAD_MAX;
+		hashes_write(&h, PLACE_FIRST, h.first);
+		hashes_write(&h, PLACE_LAST, h.last);
+	}
+	hashes_add(&h, to);
+	if (silent || member->prefix < to)
+		fdatasync(h.fd);
+	close(h.fd);
+}
+
+/* Call this before a trim up to @to. */
+void hashes_keep(struct store *st, uint64_t to)
+{
+	struct survey sv;
+	uint32_t i;
+
+	survey_begin(&sv, st);
+	for_each_index(i, sv.listed)
+		hashes_keep_for(st, &sv.member[i], to);
+}
+
+/* Get this node's running hash at @instance for the member @node, 0 = not known. */
+uint64_t hashes_find(struct store *st, uint32_t node, uint64_t instance)
+{
+	struct hashes h = { .st = st };
+	char path[PATH_MAX];
+	uint64_t hash = 0;
+
+	if (!watch_hash(st->nl, st->name, instance, &hash) && hash)
+		return hash;
+	if (hashes_open(&h, hashes_path(st, node, path), O_RDONLY) && instance >= h.first &&
+	    instance <= h.last)
+		hash = hashes_read(&h, PLACE_HASHES + instance - h.first);
+	if (h.fd >= 0)
+		close(h.fd);
+	return hash;
+}
