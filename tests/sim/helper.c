@@ -124,40 +124,54 @@ static struct source_answer compare(struct sim *sim, struct sim_node *node, stru
 	};
 }
 
-static void compare_with_others(struct sim *sim, struct sim_node *node)
+/* Returns true if a member other than @source is marked. */
+static bool compare_with_others(struct sim *sim, struct sim_node *node, struct sim_node *source)
 {
+	bool marked = false;
 	uint32_t i;
 
-	for (i = 0; i < sim->n_nodes; i++)
-		if (&sim->node[i] != node && answers(sim, node, &sim->node[i]))
-			compare(sim, node, &sim->node[i]);
+	for (i = 0; i < sim->n_nodes; i++) {
+		struct sim_node *other = &sim->node[i];
+
+		if (other != node && other != source && answers(sim, node, other))
+			marked |= compare(sim, node, other).standing != 0;
+	}
+	return marked;
 }
 
-/* May @node take a snapshot of @source? @fetched is its instance, or 0 before the transfer. */
-static bool check_source(struct sim *sim, struct sim_node *node, struct sim_node *source,
-			 uint64_t fetched)
+static bool is_fit(struct sim *sim, struct sim_node *node, struct sim_node *source,
+		   bool asks_others)
 {
-	struct paxos_event copy = { .type = PAXOS_EVENT_COPY };
 	const struct paxos_core *core = &node->core;
-	struct source_receiver self;
+	struct source_receiver self = { .prefix = core->log.prefix };
 	struct source_answer answer;
 
-	if (!paxos_catchup_needs_snapshot(core) && fetched <= core->log.prefix &&
-	    !core->divergence.marked)
-		return true;
 	if (source == node || !answers(sim, node, source))
 		return false;
 	answer = compare(sim, node, source);
-	if (fetched && answer.hashes == HASHES_UNKNOWN)
-		compare_with_others(sim, node);
-	self = (struct source_receiver){
-		.prefix = core->log.prefix,
-		.standing = standing_of(node),
-		.has_vote = paxos_core_voters_with_state(core) & paxos_core_self(core),
-	};
-	if (!source_is_fit(&answer, &self))
+	self.sees_mark = asks_others && compare_with_others(sim, node, source);
+	self.standing = standing_of(node);
+	self.has_vote = paxos_core_voters_with_state(core) & paxos_core_self(core);
+	return source_is_fit(&answer, &self);
+}
+
+static bool check_offer(struct sim *sim, struct sim_node *node, struct sim_node *source)
+{
+	if (paxos_catchup_needs_snapshot(&node->core) && !is_fit(sim, node, source, true))
 		return false;
-	if (answer.standing && fetched > core->log.prefix)
+	return source_may_send(standing_of(source));
+}
+
+static bool check_fetched(struct sim *sim, struct sim_node *node, uint64_t instance)
+{
+	struct paxos_event copy = { .type = PAXOS_EVENT_COPY };
+	const bool is_ahead = instance > node->core.log.prefix;
+
+	if (!is_ahead && !node->core.divergence.marked)
+		return true;
+	if (!is_fit(sim, node, node->source, false))
+		return false;
+	if (is_ahead && node->source->core.divergence.marked)
 		node_step(sim, node, &copy);
 	return true;
 }
@@ -168,8 +182,7 @@ static void helper_fetch(struct sim *sim, struct sim_node *node, struct sim_node
 	struct paxos_event ev = { .type = PAXOS_EVENT_GET_BASE, .base.bytes = &node->base };
 	const struct paxos_log *log = &source->core.log;
 
-	if (!log->prefix || !answers(sim, node, source) || !check_source(sim, node, source, 0) ||
-	    !source_may_send(standing_of(source)))
+	if (!log->prefix || !answers(sim, node, source) || !check_offer(sim, node, source))
 		return;
 	node->source = source;
 	ev.base.number = rng_between(&node->helper, log->trim, log->prefix);
@@ -184,7 +197,7 @@ static void helper_install(struct sim *sim, struct sim_node *node)
 	};
 	int expected;
 
-	if (!check_source(sim, node, node->source, ev.base.number)) {
+	if (!check_fetched(sim, node, ev.base.number)) {
 		node->base.instance = 0;
 		return;
 	}

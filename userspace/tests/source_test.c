@@ -3,14 +3,15 @@
  * Tests of the choice of a source, and of the hashes that a node keeps for it. The linker replaces
  * the functions that call the kernel. Files are real. P21d, P21e
  */
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "logic/source.h"
 #include "netlink/nl.h"
+#include "policy/need.h"
 #include "tap.h"
 #include "trim/trim.h"
 
@@ -32,10 +33,11 @@ static uint64_t hash_at(uint64_t instance)
 	return instance * 77 + 1;
 }
 
-int __wrap_watch_hash(struct paxosnl *nl, const char *name, uint64_t instance, uint64_t *hash)
+int __wrap_base_get(struct paxosnl *nl, const char *name, uint64_t instance,
+		    struct paxos_base *base)
 {
-	*hash = instance >= st.group.trim && instance <= st.group.prefix ? hash_at(instance) : 0;
-	return *hash ? 0 : -ERANGE;
+	base->hash = htobe64(hash_at(instance));
+	return instance >= st.group.trim && instance <= st.group.prefix ? 0 : -ERANGE;
 }
 
 int __wrap_watch_skim(struct paxosnl *nl, const char *name, uint64_t from, uint64_t upto,
@@ -76,7 +78,9 @@ static void report(uint64_t prefix)
 static void begin(void)
 {
 	unlink(file());
-	st.group = (struct paxosnl_group){ .node = 1, .trim = LOG, .prefix = 3 * LOG };
+	st.group = (struct paxosnl_group){
+		.node = 1, .trim = LOG, .prefix = 3 * LOG, .log_size = 8 << 20,
+	};
 	report(st.group.prefix);
 }
 
@@ -160,6 +164,47 @@ static void damaged_or_foreign_hash_is_not_known(void)
 	check(!hashes_find(&st, MEMBER, LOG));
 }
 
+static void jump_of_a_recovery_takes_no_room(void)
+{
+	begin();
+	member.heard = SILENT_MS;
+	st.group.prefix += 1ull << 32;
+	hashes_keep(&st, st.group.prefix - LOG);
+	st.group.trim = st.group.prefix - LOG;
+	check(knows(st.group.trim - LOG) && file_size() < (off_t)st.group.log_size);
+}
+
+static void file_of_a_removed_member_is_deleted(void)
+{
+	begin();
+	member.heard = SILENT_MS;
+	trim(LOG, 1, false);
+	member = (struct paxosnl_member){ .node = 3, .has_heard = true, .prefix = st.group.prefix };
+	trim(LOG, 1, false);
+	check(file_size() < 0);
+}
+
+/* Node 2 is down, and node 3 has no state that counts. */
+static void node_saves_at_once_if_no_member_can_be_its_second_host(void)
+{
+	const struct rebuild_view v = {
+		.log = {
+			.policy = PAXOS_TRIM_AUTO, .mark = MARK_PRESENT, .file = FILE_POSITION,
+			.instance = 90, .prefix = 100, .crowded = true, .running = true,
+		},
+	};
+	struct trim_members m = { .voters = 6, .usable = 4, .asked = 4, .answered = 4 };
+	struct trim_plan plan;
+	struct rebuild r;
+
+	for (m.unfit = 0; m.unfit <= 4; m.unfit += 4) {
+		r = (struct rebuild){ .wake_at = 0 };
+		plan = trim_plan(&v.log, &m, &(struct trim_wish){ .to = 80 });
+		rebuild_note_plan(&r, &v.log, &plan, true, 1);
+		check(!plan.limit && need_own_save(&r, &v, 2) == !!m.unfit);
+	}
+}
+
 static void source_neither_chooses_nor_overwrites_a_log(void)
 {
 	static const struct {
@@ -168,6 +213,7 @@ static void source_neither_chooses_nor_overwrites_a_log(void)
 		bool fits;
 	} cases[] = {
 		{ { HASHES_UNKNOWN, UNMARKED }, { 5, UNMARKED, true }, true },
+		{ { HASHES_EQUAL, UNMARKED }, { 5, UNMARKED, true, true }, false },
 		{ { HASHES_DIFFER, UNMARKED }, { 5, UNMARKED, true }, false },
 		{ { HASHES_EQUAL, CONFIRMED, true }, { 5, UNCONFIRMED, true }, true },
 		{ { HASHES_EQUAL, UNCONFIRMED, true }, { 5, CONFIRMED, true }, false },
@@ -197,6 +243,9 @@ int main(void)
 	run(member_that_was_back_between_two_trims_is_covered_again);
 	run(short_log_keeps_the_last_hashes_in_a_bounded_file);
 	run(damaged_or_foreign_hash_is_not_known);
+	run(jump_of_a_recovery_takes_no_room);
+	run(file_of_a_removed_member_is_deleted);
+	run(node_saves_at_once_if_no_member_can_be_its_second_host);
 	run(source_neither_chooses_nor_overwrites_a_log);
 	unlink(file());
 	return rmdir(root) ? 2 : finish();

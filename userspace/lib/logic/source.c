@@ -19,12 +19,12 @@ bool source_is_fit(const struct source_answer *source, const struct source_recei
 {
 	if (source->hashes == HASHES_DIFFER || !source_may_send(source->standing))
 		return false;
+	/* A source without the mark may just not have met the other side yet. */
 	if (!source->standing && !receiver->standing)
-		return true;
+		return !receiver->sees_mark;
 	/* The receiver's log may be one side of the difference. */
 	if (receiver->prefix && source->hashes != HASHES_EQUAL)
 		return false;
-	/* A source without the mark may just not have met the other side yet. */
 	if (!source->standing)
 		return receiver->standing == PAXOS_STANDING_CONFIRMED;
 	/* The receiver's vote would confirm a log that it has only copied. */

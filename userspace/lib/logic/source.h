@@ -29,6 +29,7 @@ struct source_receiver {
 	uint64_t prefix;
 	uint32_t standing;
 	bool has_vote;		/* it is a voter, and has its state */
+	bool sees_mark;		/* a member other than the source is marked */
 };
 
 uint64_t source_least_prefix(uint64_t reported, bool is_silent);

@@ -179,6 +179,7 @@ static void limit_by_second(struct trim_plan *p, const struct trim_view *v,
 	if (state >= p->limit)
 		return;
 	p->ask = whom_to_ask(m, first ? : m->usable & -m->usable);
+	p->no_second = m->usable && !(m->usable & ~m->unfit);
 	if (!p->ask && m->running)
 		lower(p, state, WHY_SECOND_BEHIND, nodes_first(m->running));
 	else if (!p->ask)

@@ -53,6 +53,7 @@ struct trim_members {
 	uint64_t asked;
 	uint64_t answered;
 	uint64_t running;	/* their states come from applications of their own */
+	uint64_t unfit;		/* they have another log, or a bad state */
 	uint64_t state[PAXOS_NODE_MAX];	/* 0 = none */
 	/* The fields below include this node. */
 	struct trim_voters present;
@@ -95,6 +96,7 @@ struct trim_plan {
 	uint32_t copies;	/* the voters with a copy beyond the trim point */
 	uint32_t enough;	/* how many must have one, 0 = they were not counted */
 	bool passes;		/* enough copies stand in for the state of this node */
+	bool no_second;		/* all members that are up are unfit as a second host */
 	uint64_t ask;		/* the members for TRIM_ASK */
 };
 

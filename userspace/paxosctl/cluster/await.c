@@ -159,6 +159,10 @@ static int await_learner(struct await *a, const struct paxosnl_group *group)
 	}
 	if (!(a->flags & AWAIT_PROMOTE))
 		return waits(a, "the rest of the log") ? EXIT_DONE : GO_ON;
+	if (a->ctl->nl->diverged && !(a->flags & AWAIT_WINNER)) {
+		waits(a, "a winner among the diverged logs: follow \"Diverged logs\" in the manual");
+		return GO_ON;
+	}
 	note(a->ctl, "waiting for the voters to accept node %u", group->node);
 	return voters_change(a->ctl, a->name, group->node, PAXOS_ROLE_VOTER,
 			     now < a->end ? (uint32_t)(a->end - now) : 0) ? : GO_ON;

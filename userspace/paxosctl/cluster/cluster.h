@@ -71,6 +71,7 @@ uint32_t former_find(const struct stored *s, const char *host,
 #define AWAIT_REFUSE	4u	/* fail if the hosts that answer give this node no identity */
 #define AWAIT_PROMOTE	8u	/* make this node a voter if it is a learner */
 #define AWAIT_TRY	16u	/* return AWAIT_OLD if a member finds the journal old */
+#define AWAIT_WINNER	32u	/* the operator has chosen the log that this node copies */
 
 #define AWAIT_OTHER_KEY	(-2)	/* not an exit code; only with AWAIT_REFUSE */
 #define AWAIT_MISTAKEN	(-3)	/* likewise, see host_is_mistaken() */

@@ -597,6 +597,8 @@ int cluster_join(struct ctl *ctl, int argc, char **argv)
 	if (s.joining == s.spec.group.node ||
 	    (j.words.winner && s.spec.group.role != PAXOS_ROLE_LEARNER))
 		flags |= AWAIT_PROMOTE;
+	if (j.words.winner)
+		flags |= AWAIT_WINNER;
 	if (*j.adopted.before)
 		flags |= AWAIT_TRY;
 	rc = await_node(ctl, name, flags, timeout);

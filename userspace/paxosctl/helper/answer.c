@@ -6,7 +6,6 @@
 #include <sys/time.h>
 #include <unistd.h>
 
-#include "logic/source.h"
 #include "netlink/nl.h"
 #include "peer/lead.h"
 #include "peer/status.h"

@@ -14,6 +14,7 @@ struct shared {
 	struct rebuild_event event;	/* valid when the child has signalled it */
 	char text[ERROR_MAX];		/* why it could not keep the snapshot, empty = no error */
 	uint32_t share;			/* see rebuild_share() */
+	bool is_vetted;			/* the snapshot was checked on a marked node */
 };
 
 struct child {
@@ -49,6 +50,7 @@ struct helper {
 	int errors[PAXOS_NODE_MAX];	/* the last one of each source is not printed again */
 	int patience[PAXOS_NODE_MAX];	/* &transfer.patience for each source */
 	struct start start;
+	uint64_t vetted;		/* instance of a snapshot with &shared.is_vetted */
 	uint64_t copied;		/* last snapshot that was fetched, carried or found */
 	uint64_t registered;		/* last state that application_register() has dealt with */
 	uint64_t limit;			/* the policy let this instance go in the last round */

@@ -41,6 +41,7 @@ static bool child_pause(uint64_t took, void *child)
 
 static int child_ask(struct helper *h, const struct paxosnl_member *source, struct snapshot *s)
 {
+	const bool compares = h->st.group.needs_snapshot || h->st.nl->diverged;
 	const uint32_t patience = h->st.nl->lock_patience;
 	struct rebuild_event *e = &h->child.shared->event;
 	struct transfer *t = &h->child.shared->t;
@@ -49,8 +50,10 @@ static int child_ask(struct helper *h, const struct paxosnl_member *source, stru
 	if (rc || poll(&(struct pollfd){ t->fd, POLLOUT }, 1, 1000 * TCP_SILENT_S) <= 0)
 		return rc ? : -ETIMEDOUT;
 	h->st.nl->lock_patience = patience;
-	rc = tcp_connect_end(t->fd, 0) ? : compare_check_source(&h->st, source, 0) ? :
-	     transfer_ask(t, &h->st, h->machine.attempt.least, s);
+	rc = tcp_connect_end(t->fd, 0);
+	if (!rc && compares)
+		rc = compare_check_source(&h->st, source);
+	rc = rc ? : transfer_ask(t, &h->st, h->machine.attempt.least, s);
 	*e = (struct rebuild_event){
 		.instance = s->instance, .bytes = s->body, .has_state = s->has_state,
 	};
@@ -76,11 +79,12 @@ static int child_run(struct helper *h, const struct paxosnl_member *source)
 		transfer_end(&shared->t);
 		_exit(EXIT_DONE);
 	}
-	rc = transfer_receive(&shared->t, &h->st, &s);
+	rc = compare_check_offer(&h->st, source) ? : transfer_receive(&shared->t, &h->st, &s) ? :
+	     compare_check_fetched(&h->st, source, s.instance);
 	if (rc)
 		return rc;
-	rc = compare_check_source(&h->st, source, s.instance) ? : store_update(&h->st) ? :
-	     transfer_keep(&shared->t, &h->st, &s);
+	shared->is_vetted = h->st.nl->diverged;
+	rc = transfer_keep(&shared->t, &h->st, &s);
 	snprintf(shared->text, sizeof(shared->text), "%s", rc ? paxosnl_error(h->st.nl) : "");
 	return rc;
 }

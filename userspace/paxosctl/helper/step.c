@@ -9,6 +9,7 @@
 
 #include "helper.h"
 #include "netlink/leader.h"
+#include "netlink/nl.h"
 #include "policy/view.h"
 
 bool helper_is_crowded(const struct helper *h)
@@ -66,6 +67,12 @@ static void step_look(struct helper *h, const struct rebuild_event *e, struct re
 	}
 }
 
+/* A snapshot that was fetched before the node was marked may be from the other side. P21d */
+static bool step_may_install(const struct helper *h, const struct snapshot *own)
+{
+	return !h->st.nl->diverged || h->vetted == own->instance;
+}
+
 /*
  * Let the log go on after @own, which is ahead of it, or from lower down if the members keep older
  * entries. Without @own, only the mark shows the application afterwards.
@@ -77,7 +84,8 @@ static void step_install(struct helper *h, const struct rebuild_view *v, const s
 			    own ? rebuild_start_prefix(&h->machine, v) : 0, &start);
 	const struct snapshot *s = rc ? own : &start;
 
-	if (s && rc != -EAGAIN && !store_update(&h->st) && h->st.group.needs_snapshot) {
+	if (s && rc != -EAGAIN && !store_update(&h->st) && h->st.group.needs_snapshot &&
+	    (s != own || step_may_install(h, own))) {
 		rc = (own ? 0 : store_flush_mark(&h->st)) ? : store_install(&h->st, s);
 		if (!rc)
 			helper_say(h, "installed", s->instance);
@@ -227,6 +235,7 @@ void helper_step(struct helper *h, bool round)
 		return;
 	if (e.kind == EVENT_RECEIVED && !e.error) {
 		h->copied = e.instance;
+		h->vetted = h->child.shared->is_vetted ? e.instance : 0;
 		helper_say_fetched(h);
 	}
 	do {

@@ -164,6 +164,8 @@ static int call_step(struct call *c, struct store *st, uint64_t want, uint64_t l
 	default:
 		if (want == WANT_HOLDINGS)
 			return transfer_get_holdings(&c->t, &r->has);
+		if (want == WANT_COMPARE)
+			return compare_ask(&c->t, st, c->node, &r->compared);
 		if (want == WANT_STATUS)
 			return call_get_status(c, r);
 		return transfer_get(&c->t, &r->number, sizeof(r->number));
@@ -278,10 +280,10 @@ static int copy_state(struct store *st, const struct paxosnl_member *member, uin
 	store_find(st, &s);
 	least = MAX(least, MAX(st->group.trim, s.instance));
 	snapshot_close(&s);
-	t.fd = compare_check_source(st, member, 0) ? :
+	t.fd = compare_check_source(st, member) ? :
 	       tcp_connect(st->nl, st->name, &member->address, 0);
 	rc = t.fd < 0 ? t.fd : transfer_ask(&t, st, least, &s) ? : s.instance > most ? -ERANGE :
-	     transfer_receive(&t, st, &s) ? : compare_check_source(st, member, s.instance) ? :
+	     transfer_receive(&t, st, &s) ? : compare_check_fetched(st, member, s.instance) ? :
 	     transfer_keep(&t, st, &s);
 	if (rc)
 		unlink(store_path(st, t.file, path));

@@ -3,6 +3,7 @@
 #ifndef PAXOSCTL_ASK_H
 #define PAXOSCTL_ASK_H
 
+#include "logic/source.h"
 #include "transfer.h"
 
 enum presence {
@@ -16,6 +17,7 @@ struct reply {
 	int error;		/* a negative errno if the answer is not known */
 	uint64_t number;	/* for WANT_ANSWER and _LEAD, big-endian, or status_told() */
 	struct holdings has;	/* the answer to WANT_HOLDINGS */
+	struct source_answer compared;	/* and to WANT_COMPARE */
 };
 
 /*
@@ -30,7 +32,7 @@ void ask_presence(uint32_t group_id, const struct paxosnl_path *path,
 uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_NODE_MAX],
 		    uint64_t whom);
 
-/* Ask @member[i] for each bit i of @whom at once: WANT_ANSWER, _HOLDINGS, _STATUS or _LEAD. */
+/* Ask @member[i] for each bit i of @whom at once, with any WANT_* but _START and _MOVE. */
 void ask_all(struct store *st, const struct paxosnl_member *member, uint64_t whom, uint64_t want,
 	     uint64_t least, struct reply *reply);
 
@@ -62,11 +64,18 @@ uint32_t snapshot_kept_elsewhere(const struct store *st);
 	"the logs have diverged, and a snapshot from there could choose between them: follow \"Diverged logs\" in the manual"
 
 /*
- * Returns -ENOTRECOVERABLE if this node must take no snapshot of the member. Call this after a
- * transfer, with the instance that was @fetched. A call with 0 before it spares a futile one.
+ * These return -ENOTRECOVERABLE if this node must take no snapshot of the member, and update @st.
+ * The first comes before the request, and the second asks all members before the transfer. The last
+ * comes before the snapshot is kept, because the log may have grown or got the mark meanwhile.
  */
+[[nodiscard]] int compare_check_source(struct store *st, const struct paxosnl_member *member);
+[[nodiscard]] int compare_check_offer(struct store *st, const struct paxosnl_member *member);
 [[nodiscard]]
-int compare_check_source(struct store *st, const struct paxosnl_member *member, uint64_t fetched);
+int compare_check_fetched(struct store *st, const struct paxosnl_member *member, uint64_t instance);
+
+/* The two ends of WANT_COMPARE. */
+[[nodiscard]]
+int compare_ask(struct transfer *t, struct store *st, uint32_t node, struct source_answer *answer);
 [[nodiscard]] int compare_answer(struct store *st, const struct transfer_log *log,
 				 struct transfer_compared *answer);
 

@@ -7,12 +7,17 @@
 #include <errno.h>
 #include <unistd.h>
 
-#include "logic/source.h"
 #include "netlink/nl.h"
-#include "netlink/watch.h"
 #include "trim/trim.h"
 
-#define OTHERS_S	2	/* for the answer of a member that is not the source */
+/* The member may not have been heard yet. During an upgrade, the module may lack the request. */
+static int compare_note(struct store *st, uint32_t node, uint64_t prefix, enum source_hashes hashes)
+{
+	const int rc = hashes == HASHES_UNKNOWN ? 0 :
+		       member_note_compared(st->nl, st->name, node, prefix, hashes != HASHES_EQUAL);
+
+	return rc == -ENOTCONN || rc == -EOPNOTSUPP ? 0 : rc;
+}
 
 int compare_answer(struct store *st, const struct transfer_log *log,
 		   struct transfer_compared *answer)
@@ -21,20 +26,15 @@ int compare_answer(struct store *st, const struct transfer_log *log,
 	enum source_hashes hashes = HASHES_UNKNOWN;
 	struct paxosnl_group g;
 	uint64_t own;
-	int rc = 0;
+	int rc;
 
 	if (!node || node > PAXOS_NODE_MAX)
 		return -EPROTO;
-	own = prefix ? hashes_find(st, (uint32_t)node, prefix) : 0;
-	if (own) {
+	own = hashes_find(st, (uint32_t)node, prefix);
+	if (own)
 		hashes = own == be64toh(log->hash) ? HASHES_EQUAL : HASHES_DIFFER;
-		rc = member_note_compared(st->nl, st->name, (uint32_t)node, prefix,
-					  hashes == HASHES_DIFFER);
-	}
-	/* This node may not have heard the receiver yet. */
-	if (rc && rc != -ENOTCONN)
-		return rc;
-	rc = paxosnl_group_get(st->nl, st->name, &g);
+	rc = compare_note(st, (uint32_t)node, prefix, hashes) ? :
+	     paxosnl_group_get(st->nl, st->name, &g);
 	*answer = (struct transfer_compared){
 		.hashes = htobe64(hashes),
 		.standing = htobe64(st->nl->standing),
@@ -43,23 +43,13 @@ int compare_answer(struct store *st, const struct transfer_log *log,
 	return rc;
 }
 
-static int compare_with(struct store *st, const struct paxosnl_member *member, int seconds,
-			uint64_t prefix, struct source_answer *answer)
+int compare_ask(struct transfer *t, struct store *st, uint32_t node, struct source_answer *answer)
 {
+	const uint64_t prefix = st->group.prefix, hash = hashes_in_log(st, prefix);
+	const struct transfer_log log = { htobe64(st->group.node), htobe64(prefix), htobe64(hash) };
 	struct transfer_compared got;
-	struct transfer_log log;
-	struct transfer t;
-	uint64_t hash = 0;
-	int rc = prefix ? watch_hash(st->nl, st->name, prefix, &hash) : 0;
+	const int rc = prefix && !hash ? -EAGAIN : transfer_compare(t, &log, &got);
 
-	if (rc || (prefix && !hash))
-		return rc ? : -EAGAIN;
-	log = (struct transfer_log){ htobe64(st->group.node), htobe64(prefix), htobe64(hash) };
-	t = (struct transfer){ tcp_connect(st->nl, st->name, &member->address, seconds) };
-	if (t.fd < 0)
-		return t.fd;
-	rc = transfer_ask_compare(&t, st, &log, &got);
-	close(t.fd);
 	if (rc)
 		return rc;
 	*answer = (struct source_answer){
@@ -67,10 +57,37 @@ static int compare_with(struct store *st, const struct paxosnl_member *member, i
 		.standing = (uint32_t)be64toh(got.standing),
 		.is_witness = got.is_witness,
 	};
-	if (answer->hashes == HASHES_UNKNOWN)
-		return 0;
-	return member_note_compared(st->nl, st->name, member->node, prefix,
-				    answer->hashes != HASHES_EQUAL);
+	return compare_note(st, node, prefix, answer->hashes);
+}
+
+static int compare_with_source(struct store *st, const struct paxosnl_member *member,
+			       struct source_answer *answer)
+{
+	struct transfer t = { tcp_connect(st->nl, st->name, &member->address, 0) };
+	int rc;
+
+	if (t.fd < 0)
+		return t.fd;
+	rc = transfer_greet(&t, st) ? : transfer_want(&t, st, LEAST_BIAS, WANT_COMPARE) ? :
+	     compare_ask(&t, st, member->node, answer);
+	close(t.fd);
+	return rc;
+}
+
+/* They may have a hash or a mark that the source lacks. Returns true if one of them is marked. */
+static bool compare_with_others(struct store *st, uint32_t source)
+{
+	bool marked = false;
+	struct survey sv;
+	uint64_t others;
+	uint32_t i;
+
+	survey_begin(&sv, st);
+	others = sv.up & ~nodes_only(source);
+	ask_all(st, sv.member, others, WANT_COMPARE, LEAST_BIAS, sv.reply);
+	for_each_index(i, others)
+		marked |= !sv.reply[i].error && sv.reply[i].compared.standing;
+	return marked;
 }
 
 static bool has_vote(const struct paxosnl *nl, const struct paxosnl_group *g)
@@ -81,38 +98,51 @@ static bool has_vote(const struct paxosnl *nl, const struct paxosnl_group *g)
 	       cause != PAXOS_CAUSE_REMOVED;
 }
 
-/* The source lacks the hash, but another member may have it. A difference marks this node. */
-static void compare_with_others(struct store *st, uint32_t source, uint64_t prefix)
+static int compare_judge(struct store *st, const struct paxosnl_member *member, bool asks_others,
+			 struct source_answer *answer)
 {
-	struct source_answer answer;
-	struct survey sv;
-	uint32_t i;
-
-	survey_begin(&sv, st);
-	for_each_index(i, sv.up & ~nodes_only(source))
-		compare_with(st, &sv.member[i], OTHERS_S, prefix, &answer);
-}
-
-int compare_check_source(struct store *st, const struct paxosnl_member *member, uint64_t fetched)
-{
-	struct source_receiver self;
-	struct source_answer answer;
+	struct source_receiver self = { .prefix = st->group.prefix };
 	struct paxosnl_group g;
-	int rc = paxosnl_group_get(st->nl, st->name, &g);
+	int rc = compare_with_source(st, member, answer);
 
-	/* The kernel checks a snapshot whose instance is in its log. */
-	if (rc || (!g.needs_snapshot && fetched <= g.prefix && !st->nl->diverged))
-		return rc;
-	self.prefix = g.prefix;
-	rc = compare_with(st, member, 0, self.prefix, &answer);
-	if (!rc && fetched && self.prefix && answer.hashes == HASHES_UNKNOWN)
-		compare_with_others(st, member->node, self.prefix);
+	if (!rc && asks_others)
+		self.sees_mark = compare_with_others(st, member->node);
 	rc = rc ? : paxosnl_group_get(st->nl, st->name, &g);
 	if (rc)
 		return rc;
 	self.standing = st->nl->standing;
 	self.has_vote = has_vote(st->nl, &g);
-	if (!source_is_fit(&answer, &self))
+	if (!source_is_fit(answer, &self))
 		return nl_error(st->nl, -ENOTRECOVERABLE, SOURCE_IS_UNFIT);
-	return answer.standing && fetched > g.prefix ? group_note_copy(st->nl, st->name) : 0;
+	return 0;
+}
+
+int compare_check_source(struct store *st, const struct paxosnl_member *member)
+{
+	struct source_answer answer;
+
+	return store_update(st) ? : compare_judge(st, member, false, &answer);
+}
+
+int compare_check_offer(struct store *st, const struct paxosnl_member *member)
+{
+	struct source_answer answer;
+	const int rc = store_update(st);
+
+	return rc || !st->group.needs_snapshot ? rc : compare_judge(st, member, true, &answer);
+}
+
+int compare_check_fetched(struct store *st, const struct paxosnl_member *member, uint64_t instance)
+{
+	struct source_answer answer;
+	int rc = store_update(st);
+	const bool is_ahead = instance > st->group.prefix;
+
+	/* The kernel checks a snapshot whose instance is in its log. */
+	if (rc || (!is_ahead && !st->nl->diverged))
+		return rc;
+	rc = compare_judge(st, member, false, &answer);
+	if (!rc && is_ahead && answer.standing)
+		rc = group_note_copy(st->nl, st->name);
+	return rc == -EOPNOTSUPP ? 0 : rc ? : store_update(st);
 }

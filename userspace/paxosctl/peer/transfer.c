@@ -379,34 +379,29 @@ int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 	return transfer_await(t, st, LEAST_BIAS + st->group.log_size, WANT_START, s);
 }
 
-/* Begin a question with a further message. Returns -ENODATA if the source does not know it. */
-static int transfer_announce(struct transfer *t, struct store *st, uint64_t want)
-{
-	uint64_t length;
-	const int rc = transfer_greet(t, st) ? : transfer_want(t, st, LEAST_BIAS, want) ? :
-		       transfer_get(t, &length, sizeof(length));
-
-	return rc ? : length == HAS_HOLDINGS ? 0 : length ? -EPROTO : -ENODATA;
-}
-
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer)
 {
-	return transfer_announce(t, st, WANT_MOVE) ? : transfer_put(t, move, sizeof(*move)) ? :
-	       transfer_get(t, answer, sizeof(*answer));
+	uint64_t length;
+	const int rc = transfer_greet(t, st) ? : transfer_want(t, st, LEAST_BIAS, WANT_MOVE) ? :
+		       transfer_get(t, &length, sizeof(length));
+
+	if (rc || length != HAS_HOLDINGS)
+		return rc ? : -EPROTO;
+	return transfer_put(t, move, sizeof(*move)) ? : transfer_get(t, answer, sizeof(*answer));
 }
 
-/* A source of release 0.8 cannot compare, which @answer shows as zeros. */
-int transfer_ask_compare(struct transfer *t, struct store *st, const struct transfer_log *log,
-			 struct transfer_compared *answer)
+/* The rest of WANT_COMPARE. A source that does not know the question gives zeros in @answer. */
+int transfer_compare(struct transfer *t, const struct transfer_log *log,
+		     struct transfer_compared *answer)
 {
-	const int rc = transfer_announce(t, st, WANT_COMPARE);
+	uint64_t length;
+	const int rc = transfer_get(t, &length, sizeof(length));
 
 	*answer = (struct transfer_compared){ .hashes = 0 };
-	if (rc == -ENODATA)
-		return 0;
-	return rc ? : transfer_put(t, log, sizeof(*log)) ? :
-	       transfer_get(t, answer, sizeof(*answer));
+	if (rc || !length)
+		return rc;
+	return transfer_put(t, log, sizeof(*log)) ? : transfer_get(t, answer, sizeof(*answer));
 }
 
 static int transfer_get_copy(struct transfer *t, struct holdings *h)

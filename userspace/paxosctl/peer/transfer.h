@@ -180,10 +180,9 @@ int transfer_want(struct transfer *t, struct store *st, uint64_t least, uint64_t
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
 [[nodiscard]] int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
 [[nodiscard]] int transfer_get_holdings(struct transfer *t, struct holdings *h);
+[[nodiscard]] int transfer_compare(struct transfer *t, const struct transfer_log *log,
+				   struct transfer_compared *answer);
 [[nodiscard]]
-[[nodiscard]] int transfer_ask_compare(struct transfer *t, struct store *st,
-				       const struct transfer_log *log,
-				       struct transfer_compared *answer);
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer);
 uint64_t transfer_round_trip(const struct transfer *t);

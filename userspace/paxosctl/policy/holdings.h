@@ -62,6 +62,7 @@ static inline void holdings_count(struct trim_members *m, uint32_t i, const stru
 {
 	m->state[i] = holdings_state(h);
 	m->running |= (uint64_t)(h->state && !h->fetched) << i;
+	m->unfit |= (uint64_t)h->quarantined << i;
 	if (m->usable >> i & 1 && trusted) {
 		m->copy[i] = h->copy_instance;
 		m->live |= (uint64_t)h->live << i;

@@ -38,6 +38,7 @@ void rebuild_note_plan(struct rebuild *r, const struct trim_view *v, const struc
 		t->helped = plan->helped;
 	rebuild_track(&t->alone_since, alone, now);
 	rebuild_track(&t->waits_since, waits, now);
+	t->no_second = alone && plan->no_second;
 	t->was_filling = v->filling;
 	t->plan_at = waits ? now + plan_pause(plan, now - t->waits_since) : 0;
 	if (v->policy != PAXOS_TRIM_AUTO || (plan->enough && trim_awaits_state(v)))
@@ -94,5 +95,7 @@ bool need_own_save(const struct rebuild *r, const struct rebuild_view *v, uint64
 	const bool can_save = v->log.running && !v->works;
 	const bool has_saved = v->log.saved > v->log.trim;
 
-	return waited >= SECOND_HOST_WAIT && v->log.filling && can_save && !has_saved;
+	if (!can_save || has_saved)
+		return false;
+	return r->trims.no_second || (waited >= SECOND_HOST_WAIT && v->log.filling);
 }

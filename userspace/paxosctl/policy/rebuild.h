@@ -181,6 +181,7 @@ struct rebuild_trims {
 	uint64_t waits_since;	/* since when the trim has waited for the members */
 	uint64_t alone_since;	/* and for a second host's state */
 	uint64_t plan_at;	/* earliest time of the next plan that asks the members */
+	bool no_second;		/* see &trim_plan.no_second */
 	bool was_filling;
 	bool may_pass;		/* enough copies stand in for the application */
 };

@@ -8,11 +8,14 @@
  */
 #include <endian.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "logic/source.h"
+#include "auto.h"
 #include "netlink/watch.h"
 #include "trim.h"
 
@@ -101,27 +104,45 @@ static void hashes_write(struct hashes *h, uint64_t place, uint64_t number)
 	h->pending[h->count++] = record_of(h, place, number);
 }
 
-static int hashes_entry_cb(const struct paxosnl_entry *entry, void *data)
+static void hashes_note(struct hashes *h, uint64_t instance, uint64_t hash)
 {
-	struct hashes *h = data;
+	if (instance >= h->first && instance <= h->last)
+		hashes_write(h, PLACE_HASHES + instance - h->first, hash);
+}
 
-	if (entry->instance >= h->first && entry->instance <= h->last)
-		hashes_write(h, PLACE_HASHES + entry->instance - h->first, entry->hash);
+static int hashes_entry_cb(const struct paxosnl_entry *entry, void *hashes)
+{
+	hashes_note(hashes, entry->instance, entry->hash);
 	return 0;
 }
 
-/* Add the hashes that a trim up to @to removes. That of the new trim point stays in the log. */
+/* Get the running hash at an instance from the trim point to the decided prefix, 0 = not known. */
+uint64_t hashes_in_log(const struct store *st, uint64_t instance)
+{
+	struct paxos_base base;
+
+	return instance && !base_get(st->nl, st->name, instance, &base) ? be64toh(base.hash) : 0;
+}
+
+/* Add the hashes that a trim up to @to removes. */
 static void hashes_add(struct hashes *h, uint64_t to)
 {
 	const struct store *st = h->st;
-	struct paxosnl_entry base = { .instance = st->group.trim };
-	const uint64_t from = MAX(h->first, base.instance + 1), upto = MIN(h->last, to);
+	const uint64_t trim = st->group.trim, from = MAX(h->first, trim + 1);
+	const uint64_t upto = MIN(h->last, to);
 
-	if (base.instance && !watch_hash(st->nl, st->name, base.instance, &base.hash))
-		hashes_entry_cb(&base, h);
+	hashes_note(h, trim, hashes_in_log(st, trim));
 	if (from <= upto)
 		watch_skim(st->nl, st->name, from, upto, hashes_entry_cb, h);
 	hashes_flush(h);
+}
+
+/* Get the trim point, or a later instance if a recovery's jump follows it. */
+static uint64_t hashes_oldest(const struct paxosnl_group *g)
+{
+	const uint64_t entries_max = g->log_size / auto_cost(0) * 2;
+
+	return g->prefix - MIN(g->prefix - g->trim, entries_max);
 }
 
 static void hashes_keep_for(struct store *st, const struct paxosnl_member *member, uint64_t to)
@@ -129,6 +150,7 @@ static void hashes_keep_for(struct store *st, const struct paxosnl_member *membe
 	const bool silent = member_is_silent(member);
 	const bool keeps_up = !silent && member->prefix >= st->group.trim;
 	const uint64_t least = source_least_prefix(member->prefix, silent);
+	const uint64_t from = MAX(MAX(least, hashes_oldest(&st->group)), 1);
 	struct hashes h = { .st = st };
 	char path[PATH_MAX];
 	bool begins;
@@ -137,14 +159,14 @@ static void hashes_keep_for(struct store *st, const struct paxosnl_member *membe
 	if (least && least >= st->group.trim)
 		unlink(path);
 	/* The snapshots need the room more. */
-	if (least >= to || store_lacks_room(st, (to - st->group.trim) * sizeof(struct record)))
+	if (from >= to || store_lacks_room(st, (to - from) * sizeof(struct record)))
 		return;
-	begins = !hashes_open(&h, path, O_RDWR | O_CREAT) ||
+	begins = !hashes_open(&h, path, O_RDWR | O_CREAT) || member->prefix > h.last ||
 		 (keeps_up && least > h.first + SOURCE_AHEAD_MAX);
 	if (h.fd < 0)
 		return;
 	if (begins)
-		h.first = MAX(MAX(least, st->group.trim), 1);
+		h.first = from;
 	/* The end moves with the member's reports, so it stays while the member is away. */
 	if (begins || ((silent || keeps_up) && member->prefix + SOURCE_AHEAD_MAX > h.last)) {
 		h.last = MAX(st->group.prefix, member->prefix) + SOURCE_AHEAD_MAX;
@@ -157,13 +179,33 @@ static void hashes_keep_for(struct store *st, const struct paxosnl_member *membe
 	close(h.fd);
 }
 
+/* Delete the files of the nodes that are not among the @members. */
+static void hashes_tidy(const struct store *st, uint64_t members)
+{
+	char pattern[PATH_MAX];
+	glob_t found;
+	size_t i;
+
+	if (glob(store_path(st, "hashes.*", pattern), GLOB_NOSORT, NULL, &found))
+		return;
+	for (i = 0; i < found.gl_pathc; i++) {
+		const unsigned long node = strtoul(strrchr(found.gl_pathv[i], '.') + 1, NULL, 10);
+
+		if (node && node <= PAXOS_NODE_MAX && !(members & nodes_only((uint32_t)node)))
+			unlink(found.gl_pathv[i]);
+	}
+	globfree(&found);
+}
+
 /* Call this before a trim up to @to. */
 void hashes_keep(struct store *st, uint64_t to)
 {
 	struct survey sv;
 	uint32_t i;
 
-	survey_begin(&sv, st);
+	if (survey_begin(&sv, st))
+		return;
+	hashes_tidy(st, sv.listed);
 	for_each_index(i, sv.listed)
 		hashes_keep_for(st, &sv.member[i], to);
 }
@@ -173,9 +215,9 @@ uint64_t hashes_find(struct store *st, uint32_t node, uint64_t instance)
 {
 	struct hashes h = { .st = st };
 	char path[PATH_MAX];
-	uint64_t hash = 0;
+	uint64_t hash = hashes_in_log(st, instance);
 
-	if (!watch_hash(st->nl, st->name, instance, &hash) && hash)
+	if (hash)
 		return hash;
 	if (hashes_open(&h, hashes_path(st, node, path), O_RDONLY) && instance >= h.first &&
 	    instance <= h.last)

@@ -45,7 +45,7 @@ static int start_fetch(struct store *st, const struct paxosnl_member *member, ui
 		return t.fd;
 	rc = transfer_ask_start(&t, st, s) ? : transfer_receive(&t, st, s);
 	close(t.fd);
-	rc = rc ? : compare_check_source(st, member, s->instance) ? : store_update(st);
+	rc = rc ? : compare_check_fetched(st, member, s->instance);
 	if (rc == -ENOTRECOVERABLE)
 		rc = -ENODATA;
 	if (!rc && (!st->group.needs_snapshot || s->has_state || s->instance <= st->group.prefix ||

@@ -68,15 +68,12 @@ static struct trim_voters survey_pending(struct store *st, const struct paxosnl_
 				     next.options.quorum_2 };
 }
 
-/*
- * Another host may have got the member's address, or the member another disk. And the state of a
- * log that has diverged replaces no entry of this one.
- */
+/* Another host may have got the member's address, or the member another disk. */
 static bool survey_trusts(const struct survey *sv, uint32_t i)
 {
 	const struct holdings *h = &sv->reply[i].has;
 
-	return h->extended && sv->member[i].has_incarnation && !(sv->st->nl->differing >> i & 1) &&
+	return h->extended && sv->member[i].has_incarnation &&
 	       !memcmp(h->identity, sv->st->group.identity, sizeof(h->identity)) &&
 	       !memcmp(h->incarnation, sv->member[i].incarnation, sizeof(h->incarnation));
 }
@@ -99,7 +96,9 @@ struct trim_members survey_members(const struct survey *sv, uint64_t own, bool l
 		m.pending = survey_pending(sv->st, &g);
 	}
 	m.copy[self] = own;
-	for_each_index(i, m.answered)
+	/* The state of another log replaces no entry of this one. */
+	m.unfit = sv->st->nl->differing & m.answered;
+	for_each_index(i, m.answered & ~m.unfit)
 		holdings_count(&m, i, &sv->reply[i].has, survey_trusts(sv, i));
 	return m;
 }

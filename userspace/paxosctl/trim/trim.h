@@ -50,6 +50,7 @@ void holdings_verify(struct store *st);
 /* hashes.c */
 
 void hashes_keep(struct store *st, uint64_t to);
+uint64_t hashes_in_log(const struct store *st, uint64_t instance);
 uint64_t hashes_find(struct store *st, uint32_t node, uint64_t instance);
 
 /* application.c */
