@@ -71,6 +71,12 @@ int __wrap_paxosnl_entry_dump(struct paxosnl *h, const char *name, uint64_t from
 	return rc;
 }
 
+int __wrap_paxosnl_member_dump(struct paxosnl *h, const char *name, paxosnl_member_cb cb,
+			       void *data)
+{
+	return 0;
+}
+
 int __wrap_base_get(struct paxosnl *h, const char *name, uint64_t instance, struct paxos_base *base)
 {
 	*base = (struct paxos_base){ .instance = instance, .identity = { group.identity[0] } };
