@@ -106,18 +106,28 @@ static bool has_sandbox_fault(const char *file)
 	return !access(path, F_OK);
 }
 
+/* The losers of a recovery may be a majority of the old voters, and confirm each other. */
+static const char *divergence_effect(const struct health *h)
+{
+	const uint32_t cause = group_cause(h->ctl->nl, &h->st.group);
+
+	if (cause == PAXOS_CAUSE_SUPERSEDED)
+		return "the group was recovered on another node, so this node's log has lost";
+	if (h->ctl->nl->standing != PAXOS_STANDING_CONFIRMED)
+		return "no majority has confirmed this node's log, so it serves no programs";
+	return cause && cause != PAXOS_CAUSE_LEARNER ? "this node has the log of the majority" :
+	       "this node has the log of the majority, and goes on";
+}
+
 /* These findings come first, because they change the remedies of the others. */
 void check_faults(struct health *h)
 {
 	const struct paxosnl *nl = h->ctl->nl;
-	const char *effect = nl->standing == PAXOS_STANDING_CONFIRMED ?
-			     "this node has the log of the majority, and goes on" :
-			     "no majority has confirmed this node's log, so it serves no programs";
 
 	if (nl->faults & PAXOS_FAULT_DIVERGED)
 		found_fault(h, IS_DIVERGED, 0,
 			    "the logs have diverged at or below instance %" PRIu64 ", and values may be lost: %s",
-			    nl->diverged_at, effect);
+			    nl->diverged_at, divergence_effect(h));
 	if (nl->faults & PAXOS_FAULT_EQUIVOCATION)
 		found_fault(h, IS_EQUIVOCATION, 0,
 			    "a member has proposed two values for one instance at one ballot");
