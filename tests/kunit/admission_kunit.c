@@ -358,6 +358,36 @@ static void refused_request_takes_over_no_value(struct kunit *test)
 	end_stall(c, 2);
 }
 
+/* In the pause, only a short value may overtake the parked ones. */
+static void parked_values_wait_until_a_slow_disk_writes_again(struct kunit *test)
+{
+	struct cluster *c = new_stalled_group(test, 2);
+
+	submit_all(c, BULK, FIT + 3, LONG);
+	cluster_pass(c, 2);
+	end_writes(c, 40);
+	KUNIT_EXPECT_EQ(test, cluster_core(c, 2)->log.prefix, FIT);
+	KUNIT_EXPECT_EQ(test, parked(c), 3);
+	submit_all(c, OTHER, 1, LONG);
+	submit_all(c, THIRD, 1, SHORT);
+	KUNIT_EXPECT_EQ(test, parked(c), 4);
+	KUNIT_EXPECT_LE(test, paxos_core_deadline(cluster_core(c, 2)), c->now + 3);
+	cluster_pass(c, 3);
+	KUNIT_EXPECT_EQ(test, parked(c), 0);
+	end_stall(c, FIT + 5);
+}
+
+static void parked_values_do_not_wait_for_a_fast_disk(struct kunit *test)
+{
+	struct cluster *c = new_stalled_group(test, 2);
+
+	submit_all(c, BULK, FIT + 3, LONG);
+	cluster_pass(c, 2);
+	end_writes(c, 11);
+	KUNIT_EXPECT_EQ(test, parked(c), 0);
+	end_stall(c, FIT + 3);
+}
+
 /* The client has submitted the value at the leader, too. Try each place in a run of three. */
 static void parked_value_that_is_decided_ends(struct kunit *test)
 {
@@ -507,6 +537,8 @@ static struct kunit_case admission_cases[] = {
 	KUNIT_CASE(lost_values_of_an_ended_owner_give_their_budget_back),
 	KUNIT_CASE(restarted_owner_takes_over_its_values_in_flight),
 	KUNIT_CASE(refused_request_takes_over_no_value),
+	KUNIT_CASE(parked_values_wait_until_a_slow_disk_writes_again),
+	KUNIT_CASE(parked_values_do_not_wait_for_a_fast_disk),
 	KUNIT_CASE(parked_value_that_is_decided_ends),
 	KUNIT_CASE(full_window_refuses_only_the_bulk_writer),
 	KUNIT_CASE(full_memory_refuses_only_the_bulk_writer),

@@ -16,6 +16,10 @@
 /* Each sample adds 1/INCREASE of the group's target, so that the nodes converge to equal shares. */
 #define INCREASE	16
 
+/* A pause lasts this part of the journal's last write, and at most PAUSE_MAX_MS. */
+#define PAUSE_PART	12
+#define PAUSE_MAX_MS	3U
+
 static void mark_run(struct paxos_submission *first, struct paxos_submission *last)
 {
 	first->other_end = last;
@@ -106,6 +110,20 @@ struct paxos_submission *paxos_admission_next(struct paxos_core *core)
 	a->spent += s->cost;
 	paxos_admission_remove(a, s);
 	return s;
+}
+
+/*
+ * A decision has made room for a batch of parked values. It follows the end of a write, so sending
+ * them now would delay the journal's next write, and the disk would idle. Leave them to a tick
+ * during that write, unless the disk is so fast that it would run out of values.
+ */
+void paxos_admission_pause(struct paxos_core *core)
+{
+	const u32 ms = min(core->write_ms / PAUSE_PART, PAUSE_MAX_MS);
+	struct paxos_admission *a = &core->submissions.admission;
+
+	if (ms && !a->resumes_at)
+		a->resumes_at = core->now + ms;
 }
 
 /* Measure what the group decides until @s is decided, which has just been admitted. */

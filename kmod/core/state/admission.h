@@ -44,7 +44,9 @@ static inline bool paxos_admission_is_open(const struct paxos_core *core,
 	const u32 admitted = core->submissions.admission.admitted;
 	const u32 budget = paxos_admission_budget(core);
 
-	if (admitted < budget || value->kind == PAXOS_KIND_MEMBERSHIP)
+	if (admitted < budget && !core->submissions.admission.resumes_at)
+		return true;
+	if (value->kind == PAXOS_KIND_MEMBERSHIP)
 		return true;
 	return value->length <= PAXOS_INLINE_MAX &&
 	       admitted < budget + budget / 8 + PAXOS_VALUE_MAX;
@@ -55,6 +57,7 @@ void paxos_admission_park(struct paxos_admission *a, struct paxos_submission *s,
 			  struct paxos_submission *before);
 void paxos_admission_remove(struct paxos_admission *a, struct paxos_submission *s);
 struct paxos_submission *paxos_admission_next(struct paxos_core *core);
+void paxos_admission_pause(struct paxos_core *core);
 void paxos_admission_begin_sample(struct paxos_core *core, const struct paxos_submission *s);
 void paxos_admission_adapt(struct paxos_core *core, u32 network_us);
 

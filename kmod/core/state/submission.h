@@ -46,6 +46,7 @@ static inline bool paxos_guess_is_sent(const struct paxos_submissions *all,
 void paxos_submission_take(struct paxos_core *core, struct paxos_event *ev,
 			   struct paxos_outbox *ob);
 void paxos_submission_admit(struct paxos_core *core);
+void paxos_submission_tick(struct paxos_core *core);
 bool paxos_submission_drop(struct paxos_core *core, u64 owner, struct paxos_outbox *ob);
 void paxos_submission_drop_orphans(struct paxos_core *core, struct paxos_submission *s,
 				   struct paxos_outbox *ob);

@@ -97,6 +97,7 @@ struct paxos_admission_sample {
  * @spent: cost that the owner of @first has admitted in this turn
  * @admitted: cost of the submissions in the queue, in bytes
  * @budget: no parked value is admitted while @admitted is this high, 0 = there was no sample yet
+ * @resumes_at: no parked value is admitted until a tick at this time, 0 = there is no pause
  * @sample: the measurement for the next @budget
  */
 struct paxos_admission {
@@ -106,6 +107,7 @@ struct paxos_admission {
 	u32 spent;
 	u32 admitted;
 	u32 budget;
+	u64 resumes_at;
 	struct paxos_admission_sample sample;
 };
 

@@ -13,14 +13,20 @@
  */
 #include "check.h"
 #include "state/admission.h"
+#include "step.h"
 #include "types/ballot.h"
 
-/* P45: only a decision or a drop admits parked values, so the queue must have one to wait for. */
+/* P45: only a decision, a drop or the end of a pause admits parked values, so one must come. */
 static void check_admission(struct sim *sim, const struct sim_node *node)
 {
 	const struct paxos_submissions *all = &node->core.submissions;
+	const uint64_t resumes_at = all->admission.resumes_at;
 
-	if (all->admission.first && all->admission.admitted < paxos_admission_budget(&node->core))
+	if (resumes_at > node->core.now + 3 ||
+	    (resumes_at && resumes_at < paxos_core_deadline(&node->core)))
+		sim_fail(sim, "single: node %u pauses its admission for too long", node->id);
+	if (all->admission.first && !resumes_at &&
+	    all->admission.admitted < paxos_admission_budget(&node->core))
 		sim_fail(sim, "single: node %u parks a value while its budget has room", node->id);
 	if (!all->oldest && (all->admission.admitted || all->admission.sample.timed))
 		sim_fail(sim, "single: node %u counts admitted values in an empty queue", node->id);
