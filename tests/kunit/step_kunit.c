@@ -772,11 +772,12 @@ static void use_is_true_after_trims_of_mixed_sizes(struct kunit *test)
 {
 	struct cluster_node *node = cluster_voter(test, 1, 3);
 	struct paxos_log *log = &node->core.log;
-	u32 seed = 1, i;
+	u32 seed = 1, kept, i;
 
 	for (i = 0; i < 60; i++) {
 		decide_mixed(node, 1 + cluster_random(&seed) % 100, &seed);
-		paxos_log_trim(log, log->prefix - cluster_random(&seed) % (log->prefix - log->trim));
+		kept = cluster_random(&seed) % (u32)(log->prefix - log->trim);
+		paxos_log_trim(log, log->prefix - kept);
 		if (i % 3 == 1)
 			paxos_log_reap(log, 1);
 		else if (i % 3 == 2)
