@@ -8,17 +8,23 @@
  * block device. A group that ends leaves its scrubber behind until the read has ended. Until then
  * the scrubber keeps the module: a read cannot be cancelled, and no function of the kernel would
  * close the file and free the pages after it.
+ *
+ * Some file systems accept O_DIRECT, and then read through the page cache: ext4 with data=journal,
+ * and btrfs for compressed extents. There, the scrubber's work waits for the read, without a lock.
  */
 
 #include <linux/completion.h>
 #include <linux/cred.h>
+#include <linux/fadvise.h>
 #include <linux/file.h>
 #include <linux/highmem.h>
 #include <linux/ioprio.h>
 #include <linux/module.h>
+#include <linux/pagemap.h>
 #include <linux/paxos_fs.h>
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
+#include <linux/task_io_accounting_ops.h>
 #include <linux/vmalloc.h>
 
 #include "core/journal/journal.h"
@@ -39,6 +45,8 @@
 #define SLEEP_MAX	3600000
 #define STOP_WAIT	250	/* for a read in flight, so that the disk is free after a stop */
 
+#define CACHED_MAX	8	/* attempts at a read whose pages stay in the page cache */
+
 /**
  * struct paxos_scrubber - the scrub of one journal
  * @refs: one for the group, and one for @work
@@ -57,7 +65,8 @@
  * @busy_at: time when that number was last seen to change
  * @is_host: the host's root has opened the journal
  * @reading: a read is in flight, or @work has not seen its result yet
- * @result: its result: bytes or a negative errno
+ * @result: its result: bytes or a negative errno; -EBUSY = the page cache may have served it
+ * @cached: number of consecutive reads with that result
  * @iocb: its request
  * @file: the journal, opened for reading
  * @buf: buffer of PAXOS_BATCH_BYTES
@@ -81,6 +90,7 @@ struct paxos_scrubber {
 	bool is_host;
 	bool reading;
 	long result;
+	u32 cached;
 	struct kiocb iocb;
 	struct file *file;
 	u8 *buf;
@@ -127,10 +137,36 @@ static void read_done(struct kiocb *iocb, long result)
 	queue_delayed_work(scrub_queue, &s->work, 0);
 }
 
+/* Returns false if pages of the range stay in the page cache, because they are mapped or dirty. */
+static bool evict(struct file *file, loff_t first, loff_t last)
+{
+	struct address_space *mapping = file->f_mapping;
+
+	if (S_ISBLK(mapping->host->i_mode) || !filemap_range_has_page(mapping, first, last))
+		return true;
+	/* A folio may exceed the range, so take the whole file. Errors are for the writer. */
+	filemap_fdatawrite_range(mapping, 0, LLONG_MAX);
+	filemap_fdatawait_range_keep_errors(mapping, 0, LLONG_MAX);
+	vfs_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
+	return !filemap_range_has_page(mapping, first, last);
+}
+
+/* Could a read of @bytes get old pages from the cache? The journal's thread writes free blocks. */
+static bool is_hidden(struct paxos_scrubber *s, size_t bytes)
+{
+	const loff_t first = s->pass.block * PAXOS_JOURNAL_BLOCK;
+
+	if (evict(s->file, first, first + bytes - 1))
+		return false;
+	return !paxos_scrub_reads_free(&s->pass) || mapping_mapped(s->file->f_mapping);
+}
+
 static void read_begin(struct paxos_scrubber *s)
 {
 	const struct cred *old = override_creds(s->file->f_cred);
 	const size_t bytes = s->pass.n * PAXOS_JOURNAL_BLOCK;
+	const bool hidden = is_hidden(s, bytes);
+	const unsigned long sectors = task_io_get_inblock(current);
 	struct iov_iter iter;
 	ssize_t result;
 
@@ -141,6 +177,9 @@ static void read_begin(struct paxos_scrubber *s)
 	iov_iter_bvec(&iter, ITER_DEST, s->pages, DIV_ROUND_UP(bytes, PAGE_SIZE), bytes);
 	result = vfs_iocb_iter_read(s->file, &s->iocb, &iter);
 	revert_creds(old);
+	/* A read that is really direct gets all its bytes from the disk, whatever the cache has. */
+	if (hidden && result > (ssize_t)(task_io_get_inblock(current) - sectors) * 512)
+		result = -EBUSY;
 	if (result != -EIOCBQUEUED)
 		read_done(&s->iocb, result);
 }
@@ -162,6 +201,21 @@ static void pass_end(struct paxos_scrubber *s, int err, u64 now)
 	s->ended_at = now;
 }
 
+/*
+ * A read through the page cache ends before an unreadable block. Any other short read means that
+ * the file was truncated, or that the device is gone.
+ */
+static int read_error(const struct paxos_scrubber *s, long bytes)
+{
+	const loff_t end = s->pass.block * PAXOS_JOURNAL_BLOCK + bytes;
+
+	if (s->result < 0)
+		return s->result;
+	if (s->result == bytes)
+		return 0;
+	return i_size_read(s->file->f_mapping->host) < end ? -ESTALE : -EIO;
+}
+
 /* Judge the blocks that were read, and return the pause before the next read. */
 static u64 read_end(struct paxos_scrubber *s, u64 now)
 {
@@ -171,9 +225,8 @@ static u64 read_end(struct paxos_scrubber *s, u64 now)
 	int found;
 
 	invalidate_kernel_vmap_range(s->buf, bytes);
-	/* A short read means that the file was truncated, or that the device is gone. */
-	found = paxos_scrub_check(&s->pass, s->buf,
-				  s->result < 0 ? s->result : s->result < bytes ? -ESTALE : 0);
+	s->cached = s->result == -EBUSY ? (s->cached + 1) % CACHED_MAX : 0;
+	found = s->cached ? 0 : paxos_scrub_check(&s->pass, s->buf, read_error(s, bytes));
 	spin_lock_bh(&group->lock);
 	pause = QUIET_FACTOR * (now - group->journal_health.read_at);
 	group->journal_health.read_at = 0;
@@ -187,7 +240,7 @@ static u64 read_end(struct paxos_scrubber *s, u64 now)
 		s->busy_at = now;
 	s->number = s->written.head.number;
 	spin_unlock_bh(&group->lock);
-	if (now - s->busy_at < QUIET)
+	if (now - s->busy_at < QUIET || s->cached)
 		pause = BUSY_PAUSE;
 	return max(min_t(u64, pause, BUSY_PAUSE), take_turn(s->is_host, now));
 }
@@ -309,6 +362,8 @@ static struct paxos_scrubber *scrubber_new(struct paxos_group *group, struct fil
 		kfree(s);
 		return ERR_CAST(file);
 	}
+	/* Read-ahead would fill the page cache for the next read. */
+	vfs_fadvise(file, 0, 0, POSIX_FADV_RANDOM);
 	s->file = file;
 	s->group = group;
 	s->is_host = journal->f_cred->user_ns == &init_user_ns &&

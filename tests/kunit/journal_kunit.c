@@ -1686,6 +1686,44 @@ static void scrub_tells_unreadable_batches_from_free_blocks(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, scrub(b, &pass), -ENOMEM);
 }
 
+/* Returns the blocks by which a scrub moves the head, if one is unreadable at this distance. */
+static u64 scrub_beside_bad_block(struct kunit *test, u64 distance)
+{
+	struct bed *b = new_bed(test);
+	const u64 head = b->j.ring.head.place;
+	struct paxos_scrub_pass pass;
+	const u8 *bytes;
+	int err;
+
+	b->bad = paxos_ring_block(&b->j.ring, head + distance);
+	b->bad_error = -EIO;
+	paxos_scrub_begin(&pass, &b->j.ring);
+	while (paxos_scrub_next(&pass, &b->j.ring) == PAXOS_SCRUB_READ) {
+		err = bed_read(&b->disk, pass.block, pass.n, &bytes);
+		if (!paxos_scrub_check(&pass, bytes, err))
+			continue;
+		KUNIT_EXPECT_FALSE(test, paxos_journal_repair(&b->j, &pass.damage));
+		KUNIT_EXPECT_EQ(test, paxos_scrub_next(&pass, &b->j.ring), PAXOS_SCRUB_WAIT);
+		while (!paxos_journal_deadline(&b->j, b->core))
+			write_once(b, 0);
+	}
+	KUNIT_EXPECT_EQ(test, paxos_scrub_left(&pass), 0);
+	KUNIT_EXPECT_EQ(test, pass.unreadable, 1);
+	distance = b->j.ring.head.place - head;
+	/* A disk replaces a bad block when that block is written. */
+	if (b->bad < paxos_ring_block(&b->j.ring, head + distance))
+		b->bad = U64_MAX;
+	KUNIT_EXPECT_EQ(test, crash(b), 0);
+	return distance;
+}
+
+static void scrub_overwrites_free_blocks_that_prevent_a_start(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, 0), PAXOS_JOURNAL_BATCH);
+	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, PAXOS_END_BLOCKS - 1), PAXOS_END_BLOCKS);
+	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, PAXOS_END_BLOCKS), 0);
+}
+
 static void scrub_writes_the_damaged_superblock_first(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -1938,6 +1976,7 @@ static struct kunit_case journal_cases[] = {
 	KUNIT_CASE(scrub_repairs_each_block_in_use),
 	KUNIT_CASE(repair_is_counted_whenever_the_power_fails),
 	KUNIT_CASE(scrub_tells_unreadable_batches_from_free_blocks),
+	KUNIT_CASE(scrub_overwrites_free_blocks_that_prevent_a_start),
 	KUNIT_CASE(scrub_writes_the_damaged_superblock_first),
 	KUNIT_CASE(scrub_finds_a_lost_write_of_a_superblock),
 	KUNIT_CASE(scrub_that_races_with_writes_repairs_nothing),

@@ -59,7 +59,8 @@ u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_cor
 	if (!may_write(j, core))
 		return U64_MAX;
 	if (core->awaited > core->durable || j->pass.next || j->copy.from.number || j->supers ||
-	    j->wanted > j->ring.blocks || paxos_journal_is_damaged(j))
+	    j->wanted > j->ring.blocks || paxos_journal_is_damaged(j) ||
+	    j->fill_to > j->ring.head.place)
 		return 0;
 	return has_news(j, core) ? j->at + PAXOS_JOURNAL_IDLE_MS : U64_MAX;
 }
@@ -191,6 +192,7 @@ static void grow_ring(struct paxos_journal *j)
 	turns = ring->tail.place - ring->tail.place % ring->blocks;
 	ring->tail.place -= turns;
 	ring->head.place -= turns;
+	j->fill_to = 0;
 	for (i = 0; i < j->cuts; i++)
 		j->cut[i].at.place -= turns;
 	ring->blocks = j->grow_to;
@@ -204,7 +206,8 @@ static void grow_ring(struct paxos_journal *j)
  * @damage: the finding
  *
  * P32b: the scrub reads while the journal is written. So a finding counts only if its batch is
- * still needed, or if no superblock has been written since.
+ * still needed, or if no superblock has been written since. Unreadable free blocks lose no
+ * data, so they do not count either. But they are overwritten if they would prevent a start.
  *
  * Context: any, under the group's lock.
  * Return: true if the finding counts, and is new.
@@ -213,6 +216,9 @@ bool paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *da
 {
 	struct paxos_ring *ring = &j->ring;
 
+	/* A position from before the ring has grown may be anywhere. */
+	if (damage->unreadable_end < ring->head.place + PAXOS_END_BLOCKS + PAXOS_JOURNAL_BATCH)
+		j->fill_to = max(j->fill_to, damage->unreadable_end);
 	if (damage->batch >= ring->tail.number && damage->batch > j->damaged) {
 		j->damaged = damage->batch;
 		ring->repairs++;

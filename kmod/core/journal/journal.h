@@ -69,6 +69,7 @@ struct paxos_journal_cut {
  *	the disk has them
  * @grow_to: value of @wanted when the last batch was begun
  * @damaged: number of a damaged batch, 0 = none; the log is copied until the tail is above it
+ * @fill_to: batches are written, even empty ones, until the head is at this position. P32b
  * @copy_above: when more than this many blocks of the ring are in use, trimmed batches are freed.
  *	If that is not enough, a copy of the log begins.
  * @unused: a batch takes no further changed slot once less than this much room is left; tests raise
@@ -97,6 +98,7 @@ struct paxos_journal {
 	u64 wanted;
 	u64 grow_to;
 	u64 damaged;
+	u64 fill_to;
 	u64 copy_above;
 	u32 unused;
 	u8 *buf;

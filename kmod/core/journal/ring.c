@@ -20,9 +20,6 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
 /* A disk that fails more reads is dead, and each further read may take seconds. */
 #define UNREADABLE_MAX	128
 
-/* A batch and the next one begin within this many blocks, even if the ring wraps between them. */
-#define END_BLOCKS	(2 * PAXOS_JOURNAL_BATCH)
-
 #define WHY_DAMAGED	paxos_ring_damaged
 #define WHY_UNREADABLE	"the disk cannot read the journal"
 
@@ -436,7 +433,7 @@ int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, c
 			if (!paxos_ring_is_bad_block(found) ||
 			    ++reader->unreadable > UNREADABLE_MAX)
 				return found;
-			if (place - ring->head.place < END_BLOCKS) {
+			if (place - ring->head.place < PAXOS_END_BLOCKS) {
 				reader->gaps.error = found;
 				unknown = true;
 			}

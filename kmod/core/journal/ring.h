@@ -12,6 +12,9 @@
 /* Length of the longest batch in bytes. */
 #define PAXOS_BATCH_BYTES	(PAXOS_JOURNAL_BATCH * PAXOS_JOURNAL_BLOCK)
 
+/* A batch and the next one begin within this many blocks, even if the ring wraps between them. */
+#define PAXOS_END_BLOCKS	(2 * PAXOS_JOURNAL_BATCH)
+
 /*
  * Maximum number of bytes from the start of a &struct paxos_journal_node to the end of its batch.
  */

@@ -29,6 +29,7 @@ static enum paxos_scrub_step plan_read(struct paxos_scrub_pass *pass, u64 end)
 static bool awaits_repair(const struct paxos_damage *damage, const struct paxos_ring *written)
 {
 	return damage->batch >= written->tail.number ||
+	       damage->unreadable_end > written->head.place ||
 	       (damage->supers && damage->generation == written->generation);
 }
 
@@ -63,7 +64,20 @@ enum paxos_scrub_step paxos_scrub_next(struct paxos_scrub_pass *pass,
 		return plan_read(pass, written->head.place);
 	/* The blocks that were written during the pass are not free. The next pass checks them. */
 	ring->head.place = max(ring->head.place, written->head.place);
+	pass->near = written->head.place + PAXOS_END_BLOCKS;
 	return plan_read(pass, pass->last);
+}
+
+/* P32: a start cannot tell whether an unreadable block just after the head has a batch. */
+static bool check_free(struct paxos_scrub_pass *pass, int err)
+{
+	const bool prevents_start = err && pass->ring.head.place < pass->near;
+
+	pass->unreadable += !!err;
+	pass->ring.head.place += pass->n;
+	if (prevents_start)
+		pass->damage.unreadable_end = pass->ring.head.place;
+	return prevents_start;
 }
 
 /**
@@ -87,11 +101,8 @@ int paxos_scrub_check(struct paxos_scrub_pass *pass, const u8 *bytes, int err)
 			pass->damage.supers |= 1U << pass->supers;
 		return ++pass->supers == PAXOS_JOURNAL_SUPERS && pass->damage.supers;
 	}
-	if (ring->head.number >= pass->end) {
-		pass->unreadable += !!err;
-		ring->head.place += pass->n;
-		return 0;
-	}
+	if (paxos_scrub_reads_free(pass))
+		return check_free(pass, err);
 	if (!err && paxos_ring_verify(ring, bytes, pass->n))
 		return 0;
 	pass->damage.batch = ring->head.number;

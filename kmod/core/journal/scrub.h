@@ -14,11 +14,13 @@
  * @batch: number of a batch that is damaged, 0 = none
  * @supers: mask of the superblocks that are damaged
  * @generation: &paxos_ring.generation before the superblocks were read
+ * @unreadable_end: position after free blocks that are unreadable and close to the head, 0 = none
  */
 struct paxos_damage {
 	u64 batch;
 	u32 supers;
 	u64 generation;
+	u64 unreadable_end;
 };
 
 /**
@@ -27,6 +29,7 @@ struct paxos_damage {
  * @supers: number of superblocks that have been read
  * @end: number of the first batch that the pass does not check
  * @last: position at which the pass ends
+ * @near: a start would need to read the free blocks before this position
  * @block: first block of the disk that the caller is to read
  * @n: number of these blocks, at most PAXOS_JOURNAL_BATCH
  * @damage: the last finding
@@ -37,6 +40,7 @@ struct paxos_scrub_pass {
 	u32 supers;
 	u64 end;
 	u64 last;
+	u64 near;
 	u64 block;
 	u32 n;
 	struct paxos_damage damage;
@@ -54,6 +58,12 @@ enum paxos_scrub_step {
 	PAXOS_SCRUB_WAIT,
 	PAXOS_SCRUB_DONE,
 };
+
+/* Of free blocks, only read errors count. */
+static inline bool paxos_scrub_reads_free(const struct paxos_scrub_pass *pass)
+{
+	return pass->supers == PAXOS_JOURNAL_SUPERS && pass->ring.head.number >= pass->end;
+}
 
 void paxos_scrub_begin(struct paxos_scrub_pass *pass, const struct paxos_ring *written);
 enum paxos_scrub_step paxos_scrub_next(struct paxos_scrub_pass *pass,
