@@ -24,6 +24,7 @@ void accounts_init(struct store *s)
 	s->logins.revision = 1;
 	s->logins.users.compare = name_compare;
 	s->logins.roles.compare = name_compare;
+	holders_init(&s->logins.holders);
 }
 
 static struct tree *tree_of(struct store *s, const struct label *label)
@@ -33,6 +34,7 @@ static struct tree *tree_of(struct store *s, const struct label *label)
 
 static void forget(struct store *s, struct account *a)
 {
+	holders_update(&s->logins.holders, a, a->record, NULL);
 	tree_remove(tree_of(s, &a->label), a->record->name);
 	s->logins.cost -= a->cost;
 	s->logins.edits++;
@@ -53,6 +55,18 @@ struct account *account_find(const struct tree *accounts, const char *name)
 	return account_of(tree_find(accounts, name));
 }
 
+/* Take the record of @a into the state. It replaces @old, which is NULL for a new account. */
+static void enter_record(struct store *s, struct account *a, const Kv__Account *old, size_t length)
+{
+	s->logins.cost -= a->cost;
+	a->cost = length + RECORD_COST;
+	s->logins.cost += a->cost;
+	s->logins.edits++;
+	role_merge_rights(a);
+	if (a->label.bytes[0] == LABEL_USER)
+		holders_update(&s->logins.holders, a, old, a->record);
+}
+
 bool account_restore(struct store *s, const struct label *label, struct bytes encoded)
 {
 	struct account *a = allocate(sizeof(*a));
@@ -65,10 +79,7 @@ bool account_restore(struct store *s, const struct label *label, struct bytes en
 		free(a);
 		return false;
 	}
-	a->cost = encoded.length + RECORD_COST;
-	s->logins.cost += a->cost;
-	s->logins.edits++;
-	role_merge_rights(a);
+	enter_record(s, a, NULL, encoded.length);
 	tree_insert(tree_of(s, label), a->record->name, &a->node);
 	return true;
 }
@@ -106,15 +117,29 @@ static enum error count_change(struct store *s)
 	return ERR_NONE;
 }
 
-/* Frees the account that had the name. @record may point into it. */
+/* The account stays at its address, because the holders point to it. */
+static bool account_replace(struct store *s, struct account *a, struct bytes encoded)
+{
+	const Kv__Account *old = a->record;
+	struct arena arena = a->arena;
+	enum error error;
+
+	a->arena = (struct arena){ NULL };
+	a->record = wire_unpack(&a->arena, &kv__account__descriptor, encoded, &error);
+	if (!error)
+		enter_record(s, a, old, encoded.length);
+	arena_free(&arena);
+	return !error;
+}
+
+/* Frees the record that had the name. @record may point into it. */
 static void account_write(struct store *s, struct label at, const Kv__Account *record)
 {
 	struct account *old = account_find(tree_of(s, &at), record->name);
 
 	store_put_message(s, at, record);
-	if (old)
-		forget(s, old);
-	if (!account_restore(s, &at, buffer_bytes(&s->scratch)))
+	if (old ? !account_replace(s, old, buffer_bytes(&s->scratch)) :
+		  !account_restore(s, &at, buffer_bytes(&s->scratch)))
 		die(EXIT_FAILED, "cannot read a new account");
 }
 
@@ -259,13 +284,11 @@ static enum error change_user(struct store *s, struct arena *arena, const Kv__Lo
 
 static enum error delete_role(struct store *s, struct account *role, const char *name)
 {
-	const struct node *n, *next;
+	const struct account *user = NULL;
 
 	account_remove(s, role);
-	for (n = s->logins.users.first; n; n = next) {
-		next = n->next;
-		take_role(s, account_of(n), name);
-	}
+	while ((user = holders_next(&s->logins.holders, name, user)))
+		take_role(s, user, name);
 	return count_change(s);
 }
 

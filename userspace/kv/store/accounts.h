@@ -36,6 +36,7 @@ struct logins {
 	uint64_t since;		/* the revision at which logins were switched on */
 	uint8_t secret[SECRET_SIZE];
 	struct tree users, roles;
+	struct tree holders;	/* see holders.c */
 	size_t cost;		/* of all accounts */
 	uint64_t edits;		/* rises whenever an account enters or leaves the memory */
 };
@@ -72,6 +73,15 @@ enum error accounts_import(struct store *s, const Kv__Import *step);
 void accounts_drop_imported(struct store *s);
 /* Calls @step with steps of an import that have all roles and users. */
 void accounts_export(const struct store *s, void (*step)(Kv__Import *step, void *data), void *data);
+
+/* holders.c */
+void holders_init(struct tree *holders);
+/* The record of @user changes from @old to @new. Either may be NULL. */
+void holders_update(struct tree *holders, const struct account *user, const Kv__Account *old,
+		    const Kv__Account *new);
+/* Returns the next user by name that has @role, or NULL. @after is NULL for the first. */
+const struct account *holders_next(const struct tree *holders, const char *role,
+				   const struct account *after);
 
 /* rights.c */
 void role_merge_rights(struct account *role);

@@ -1483,6 +1483,69 @@ static void u4_a_renewal_follows_each_change_of_keys_and_rights(void)
 	check(outcomes[0] > 500 && outcomes[1] > 500);
 }
 
+#define CHANGE(action, fields)	"{logins:{action:" action "," fields "}," AS_SERVER "}"
+
+/* Returns the number of roles that all users have together. */
+static size_t check_holders(const struct store *s)
+{
+	const struct account *user;
+	const struct node *n;
+	size_t count = 0, i;
+
+	for (n = s->logins.users.first; n; n = n->next)
+		for (i = 0; i < account_of(n)->record->n_roles; i++, count++) {
+			const char *role = account_of(n)->record->roles[i];
+
+			check(!strcmp(role, ROOT) || account_find(&s->logins.roles, role));
+			user = holders_next(&s->logins.holders, role, account_of(n->previous));
+			check(user == account_of(n));
+		}
+	check(count == s->logins.holders.count);
+	return count;
+}
+
+static void a_deleted_role_leaves_each_of_its_users(void)
+{
+	static const char * const actions[] = {
+		"USER_ADD", "ROLE_ADD", "USER_ADD", "ROLE_ADD", "USER_GRANT", "USER_GRANT",
+		"USER_GRANT", "USER_GRANT", "USER_GRANT", "USER_GRANT", "USER_GRANT", "USER_GRANT",
+		"USER_REVOKE", "USER_DELETE", "ROLE_DELETE",
+	};
+	struct replica *r = begin_with_logins();
+	size_t most = 0, count;
+	int i;
+
+	for (i = 1; i <= 3000; i++) {
+		apply(r, CHANGE("%s", "user:u%d,role:r%d"),
+		      actions[(size_t)rand() % ARRAY_SIZE(actions)], rand() % 12, rand() % 12);
+		if (!(i % 500)) {
+			replica_commit(r);
+			replica_reopen(r);
+		}
+		count = check_holders(r->store);
+		most = MAX(most, count);
+	}
+	check(most > 20);
+}
+
+/* The last user has no record meanwhile, so a walk over all users would crash. */
+static void deleting_a_role_visits_only_its_users(void)
+{
+	struct replica *r = begin_with_logins();
+	struct account *other;
+	const Kv__Account *record;
+	int i;
+
+	for (i = 0; i < 100; i++)
+		check(!apply(r, CHANGE("USER_ADD", "user:v%d"), i));
+	other = account_find(&r->store->logins.users, "v99");
+	record = other->record;
+	other->record = NULL;
+	check(!apply(r, CHANGE("ROLE_DELETE", "role:r")));
+	other->record = record;
+	check(!account_find(&r->store->logins.users, "u")->record->n_roles);
+}
+
 static void a_start_and_a_save_request_each_window_once(void)
 {
 	struct replica *r = begin();
@@ -1618,6 +1681,8 @@ int main(void)
 	run(u1_apply_checks_the_caller);
 	run(u4_the_keys_of_a_lease_do_not_make_it_expensive);
 	run(u4_a_renewal_follows_each_change_of_keys_and_rights);
+	run(a_deleted_role_leaves_each_of_its_users);
+	run(deleting_a_role_visits_only_its_users);
 	run(a_start_and_a_save_request_each_window_once);
 	run(u6_a_restored_store_takes_no_earlier_token);
 	run(e3_format_1_knows_no_account_in_an_import);
