@@ -526,7 +526,7 @@ attribute-sets:
       -
         name: log-used
         type: u64
-        doc: Number of bytes of memory that the log uses; an estimate just after a trim.
+        doc: Number of bytes of memory that the log uses.
       -
         name: why
         type: string
