@@ -477,10 +477,12 @@ static void probe_does_not_hide_a_known_loss(struct kunit *test)
 /* An empty member would answer each INIT with a question, and the probe each question with INIT. */
 static void probe_passes_no_identity_on(struct kunit *test)
 {
-	struct cluster *c = cluster_new_group(test, 3);
+	struct cluster *c = cluster_new_group(test, 5);
 
 	start_probe(c, 3);
 	c->node[0]->down = true;
+	c->node[3]->down = true;
+	c->node[4]->down = true;
 	c->delivered[PAXOS_WIRE_INIT] = 0;
 	restart_node(c, 2);
 	KUNIT_EXPECT_TRUE(test, paxos_core_has_identity(cluster_core(c, 3)));
