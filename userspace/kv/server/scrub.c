@@ -158,7 +158,7 @@ static void follow_outvoted(void)
 		return;
 	server.is_outvoted = audit.is_outvoted;
 	say("%s: %s", server.options.group, server.is_outvoted ?
-	    "a majority of the voters or the winner has another store, so this server stops serving" :
+	    "the majority or the winner has another store, so this server stops serving" :
 	    "the store is no longer outvoted");
 	if (!server.is_outvoted)
 		return marks_clear_outvoted();

@@ -157,7 +157,8 @@ static uint64_t nodes_like(const struct round *r, uint64_t nodes, uint64_t some)
 /* E23: returns those of @nodes that agree with a majority of the voters, copies aside. */
 static uint64_t find_majority(const struct round *r, const struct audit_view *v, uint64_t nodes)
 {
-	const uint64_t votes = nodes & r->with_digest & ~nodes_that(r, nodes, IS_COPY | HAS_YIELDED);
+	const uint64_t voteless = nodes_that(r, nodes, IS_COPY | HAS_YIELDED);
+	const uint64_t votes = nodes & r->with_digest & ~voteless;
 	uint64_t rest;
 
 	for (rest = votes; rest; rest &= rest - 1)
@@ -447,7 +448,8 @@ enum audit_action audit_apply(struct audit *a, const struct audit_view *v, uint6
 enum audit_action audit_end_scrub(struct audit *a, const struct audit_view *v,
 				  struct scrub_result result)
 {
-	const bool has_digest = result.outcome != SCRUB_CANCELLED && result.outcome != SCRUB_DAMAGED;
+	const bool has_digest = result.outcome != SCRUB_CANCELLED &&
+				result.outcome != SCRUB_DAMAGED;
 	struct round *r = a->joined;
 	struct message m = { v->node, TELL, .digest = result.digest };
 
@@ -607,13 +609,13 @@ void audit_end_request(struct audit *a, const struct audit_view *v)
 {
 	const struct difference before = a->difference;
 	struct difference *d = &a->difference;
-	const struct round *r = a->joined;
 
-	if (!r || !r->has_own || r->instance < d->round || !(d->standing & IS_CONFIRMED))
+	/* The next round may have begun already. */
+	if (a->judged < a->compared_from || !(d->standing & IS_CONFIRMED))
 		return;
-	d->retired |= d->parties & ~(r->told | r->busy | bit_of(v->node));
+	d->retired |= d->parties & ~(a->compared | bit_of(v->node));
 	if (d->retired != before.retired)
-		d->round = r->instance;
+		d->round = MAX(d->round, a->judged);
 	owe_news(a, &before);
 }
 

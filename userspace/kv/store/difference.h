@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * What a server knows of a difference between stores, and what its own store counts for (E22 to
+ * A server's record of a difference between stores, with the standing of its own store (E22 to
  * E25). The record is stored, and travels in the log and in snapshots. It is no part of the store,
  * whose digest must equal that of an earlier release. No function does I/O.
  */

@@ -957,6 +957,23 @@ static void e25_a_scrub_by_hand_retires_a_silent_loser(void)
 	check(differing(&h[1]) == 2 && passes(&h[1]) && h[2].audit.is_outvoted);
 }
 
+static void e25_a_loser_is_retired_although_the_next_round_has_begun(void)
+{
+	struct host *h = begin_outvoted();
+	struct audit_view v;
+
+	h[2].is_up = false;
+	request(&h[1]);
+	pass(MINUTE);
+	request(&h[3]);
+	while (!h[1].scrub_ends)
+		pass(TICK);
+	v = view_of(&h[1]);
+	audit_end_request(&h[1].audit, &v);
+	pass(MINUTE);
+	check(!differing(&h[1]) && !differing(&h[3]));
+}
+
 static void e25_a_recovery_ends_a_difference_with_the_hosts_that_it_drops(void)
 {
 	struct host *h = begin_tie(3);
@@ -1153,6 +1170,7 @@ int main(void)
 	run(e25_a_refused_naming_changes_nothing);
 	run(e25_a_later_store_of_the_winner_does_not_win);
 	run(e25_a_scrub_by_hand_retires_a_silent_loser);
+	run(e25_a_loser_is_retired_although_the_next_round_has_begun);
 	run(e25_a_recovery_ends_a_difference_with_the_hosts_that_it_drops);
 	run(e25_a_record_of_a_replaced_log_does_not_last);
 	run(e22_random_catch_ups_choose_no_side_and_the_remedy_ends_them);
