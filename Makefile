@@ -180,7 +180,8 @@ userspace:
 #: make kv        test paxos-kv in the sandbox: compare it with etcd for COUNT=100000 requests of
 #:                SEED=1, and run etcd's clients; T="NAME ..." selects tests, CASE=REGEX cases;
 #:                SHORT=1 runs only a short comparison; T=rot injects COUNT=100 faults into
-#:                stores and snapshots, and T=quiet expects no false alarm for COUNT=30 seconds
+#:                stores and snapshots, T=quiet expects no false alarm for COUNT=30 seconds, and
+#:                T=differences disturbs hosts whose logs or stores differ, for COUNT=1 seeds
 .PHONY: kv
 kv:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) SHORT=$(SHORT) tests/kv/run $(T))

@@ -105,6 +105,9 @@ class Gateway:
                                                context=self.tls)
         return http.client.HTTPConnection(self.url.netloc, timeout=self.timeout)
 
+    def close(self):
+        self.connection.close()
+
     def headers(self):
         return {"Authorization": self.token} if self.token else {}
 
