@@ -383,15 +383,24 @@ void files_check(void)
 	}
 }
 
+/*
+ * A barrier shows that the fault is the store's. If the node's log is outvoted, the store is right
+ * for that log, and the node needs its positions to go on trimming and voting (P21b).
+ */
+static bool has_diverged(void)
+{
+	return server.is_outvoted && reads_have_reached(server.outvoted_barrier);
+}
+
 bool files_are_quarantined(void)
 {
-	return server.is_outvoted || disk_is_damaged(server.store->disk);
+	return has_diverged() || disk_is_damaged(server.store->disk);
 }
 
 [[nodiscard]] static enum paxosnl_status quarantine(void)
 {
-	return paxosnl_log_quarantine(server.log, server.is_outvoted ? PAXOSNL_STATE_DIVERGED :
-								       PAXOSNL_STATE_DAMAGED);
+	return paxosnl_log_quarantine(server.log, has_diverged() ? PAXOSNL_STATE_DIVERGED :
+								   PAXOSNL_STATE_DAMAGED);
 }
 
 /* E17: only a file that the next start would open has a position. */

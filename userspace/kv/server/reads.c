@@ -46,9 +46,15 @@ static bool paused;	/* until the next tick, after a failure */
 /* Ticks do not pass while the process is stopped, so a pause is not taken for a lost leader. */
 static unsigned int idle_ticks, silent_ticks;
 
-void reads_want_barrier(void)
+uint64_t reads_want_barrier(void)
 {
 	wanted = begun + 1;
+	return wanted;
+}
+
+bool reads_have_reached(uint64_t barrier)
+{
+	return barrier <= reached;
 }
 
 void reads_charge(const struct answer *a)
@@ -65,10 +71,8 @@ void read_add(struct call *call, struct arena *arena, const void *request, bool 
 	/* The requests of a stream keep their order. */
 	if (!linearizable && server.serving && !call->holds && (spent < AT_ONCE_VISITS || is_probe))
 		return serve(call, request);
-	if (linearizable) {
-		reads_want_barrier();
-		call->barrier = wanted;
-	}
+	if (linearizable)
+		call->barrier = reads_want_barrier();
 	r = pool_take(sizeof(*r));
 	*r = (struct read){
 		.call = call, .arena = *arena, .request = request, .serve = serve,

@@ -8,7 +8,6 @@
 #include "store/audit.h"
 
 #define GROWTH_MIN	(32 * MIB)
-#define SILENCE_MAX	(3 * SECOND)	/* without a barrier, for a server that joins rounds */
 #define NAME_SHOWN	200		/* bytes of a damaged key */
 
 static struct audit audit;
@@ -61,9 +60,7 @@ static struct audit_view look(void)
 		.members = server.info.members, .voters = server.info.voters,
 		.servers = servers_below(server.store, FORMAT_RETIRED) & server.info.members,
 		.recovery = server.store->state.recovery,
-		.size = (uint64_t)store_used(server.store),
-		/* On a diverged log, no barrier ends. That fault must not also stop the trims. */
-		.is_live = server.is_current && reads_silence() < SILENCE_MAX,
+		.size = (uint64_t)store_used(server.store), .is_live = server.is_current,
 		.may_submit = server.is_current && !is_submitting && reads_silence() < SECOND,
 		.is_damaged = is_damaged(), .can_give = !server.store->orphan.revision,
 		.can_rebuild = is_damaged() && !is_rewriting() && !load_repair_shortage(),
@@ -163,7 +160,7 @@ static void follow_outvoted(void)
 	if (!server.is_outvoted)
 		return marks_clear_outvoted();
 	mark_outvoted();
-	files_quarantine();
+	server.outvoted_barrier = reads_want_barrier();
 }
 
 /* E24: the record is stored before a commit passes the entries that it comes from. */

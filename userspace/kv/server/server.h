@@ -57,6 +57,7 @@ struct server {
 	bool caught_up;			/* a barrier has shown that the store is of this log */
 	bool is_current;		/* and the store has this server, and the last recovery */
 	bool is_outvoted;		/* the right store is another one (E21) */
+	uint64_t outvoted_barrier;	/* the first barrier after that verdict */
 	enum error refusal;		/* why the store may not be served, 0 = it may */
 	bool serving;			/* reads may see the store */
 	bool paused;			/* too many changes are not flushed */
@@ -300,7 +301,9 @@ typedef void (*read_cb)(struct call *call, const void *request);
 /* Takes the arena. Calls @serve when the store may be read, or @expired if that takes too long. */
 void read_add(struct call *call, struct arena *arena, const void *request, bool linearizable,
 	      read_cb serve, read_cb expired);
-void reads_want_barrier(void);
+/* Returns the number of a barrier that has not begun yet. */
+uint64_t reads_want_barrier(void);
+bool reads_have_reached(uint64_t barrier);
 /* Returns true if it has begun one. */
 bool reads_begin_barrier(void);
 /* Get the ms until a barrier is due, INT_MAX = none is. */
