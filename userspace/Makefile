@@ -218,8 +218,7 @@ $(build)/access_test: override LDFLAGS += \
 	$(addprefix -Wl$(comma)--wrap=,paxosnl_open nl_talk ioctl module_is_loaded \
 		remote_read_block)
 $(build)/path_test: override LDFLAGS += -Wl,--wrap=nl_talk
-$(build)/source_test: override LDFLAGS += \
-	$(addprefix -Wl$(comma)--wrap=,base_get watch_skim paxosnl_member_dump)
+$(build)/source_test: override LDFLAGS += -Wl,--wrap=base_get,--wrap=watch_skim
 $(build)/rebuild_test: override LDFLAGS += -Wl,--wrap=now_ms
 $(build)/progress_test: override LDFLAGS += \
 	$(addprefix -Wl$(comma)--wrap=,now_ms paxosnl_group_get paxosnl_member_dump)

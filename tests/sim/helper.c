@@ -4,7 +4,7 @@
  * base. A transfer takes time. So when the base arrives, the node may already have decided more
  * instances, restarted, or joined another group.
  *
- * It also keeps and compares hashes, as paxosctl does in trim/hashes.c and peer/compare.c. P21d
+ * It also keeps and compares hashes, as paxosctl does in peer/hashes.c and peer/compare.c. P21d
  */
 #include <stdlib.h>
 
@@ -52,7 +52,7 @@ static void keep_hashes(struct sim *sim, struct sim_node *node, uint64_t to)
 		if (least < to && !h->first[i])
 			h->first[i] = max(max(least, log->trim), 1ULL);
 	}
-	for (s = log->trim; s <= min(min(to, log->prefix), (uint64_t)SIM_INSTANCES); s++)
+	for (s = log->trim; s <= min_t(uint64_t, min(to, log->prefix), SIM_INSTANCES); s++)
 		h->at[s] = paxos_log_hash(log, s);
 }
 
@@ -148,8 +148,8 @@ static bool is_fit(struct sim *sim, struct sim_node *node, struct sim_node *sour
 
 	if (source == node || !answers(sim, node, source))
 		return false;
-	answer = compare(sim, node, source);
 	self.sees_mark = asks_others && compare_with_others(sim, node, source);
+	answer = compare(sim, node, source);
 	self.standing = standing_of(node);
 	self.has_vote = paxos_core_voters_with_state(core) & paxos_core_self(core);
 	return source_is_fit(&answer, &self);

@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "netlink/nl.h"
+#include "peer/ask.h"
 #include "policy/need.h"
 #include "tap.h"
-#include "trim/trim.h"
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"
 #pragma GCC diagnostic ignored "-Wunused-parameter"
@@ -49,10 +49,12 @@ int __wrap_watch_skim(struct paxosnl *nl, const char *name, uint64_t from, uint6
 	return 0;
 }
 
-int __wrap_paxosnl_member_dump(struct paxosnl *nl, const char *name, paxosnl_member_cb cb,
-			       void *data)
+static void keep(uint64_t to)
 {
-	return cb(&member, data);
+	struct paxosnl_member all[PAXOS_NODE_MAX];
+
+	all[member.node - 1] = member;
+	hashes_keep(&st, all, nodes_only(member.node), to);
 }
 
 static const char *file(void)
@@ -89,7 +91,7 @@ static void trim(uint64_t entries, int times, bool member_follows)
 	while (times--) {
 		if (member_follows)
 			report(st.group.prefix);
-		hashes_keep(&st, st.group.trim + entries);
+		keep(st.group.trim + entries);
 		st.group.trim += entries;
 		st.group.prefix += entries;
 	}
@@ -169,7 +171,7 @@ static void jump_of_a_recovery_takes_no_room(void)
 	begin();
 	member.heard = SILENT_MS;
 	st.group.prefix += 1ull << 32;
-	hashes_keep(&st, st.group.prefix - LOG);
+	keep(st.group.prefix - LOG);
 	st.group.trim = st.group.prefix - LOG;
 	check(knows(st.group.trim - LOG) && file_size() < (off_t)st.group.log_size);
 }

@@ -5,6 +5,8 @@
 #include "hold.h"
 #include "state/submission.h"
 
+#define WHY_COPIED \
+	"this node has copied one of the diverged logs, so it does not vote until a winner is named"
 #define WHY_AWAITS_MEMBERS \
 	"the group has not started here: it waits for its members; a new group needs cluster join everywhere, or group init"
 
@@ -179,7 +181,7 @@ const char *paxos_bootstrap_why_not(const struct paxos_core *core)
 		return "this node is a learner, so its values need a leader";
 	case PAXOS_CAUSE_STATE_LOST:
 		if (core->divergence.copied)
-			return "this node has copied one of the diverged logs, so it does not vote until a winner is named";
+			return WHY_COPIED;
 		return "this node lost its state, so it only learns until it gets its vote back";
 	default:
 		return paxos_hold_why(core);

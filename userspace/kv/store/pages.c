@@ -73,7 +73,7 @@ const char *pages_read(struct pages *p, const struct disk *d, MDB_txn *txn, size
 	return why;
 }
 
-const char pages_unread[] = "not all pages could be read";
+const char * const pages_unread = "not all pages could be read";
 
 struct comparison {
 	const struct pages *pages;

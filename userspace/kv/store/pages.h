@@ -19,7 +19,7 @@ struct pages {
 };
 
 /* The result of the last two functions below if they have seen no damage, but not all pages. */
-extern const char pages_unread[];
+extern const char * const pages_unread;
 
 /* Each returns NULL, or says how the file is damaged. @count is 0 if it is not known. */
 [[nodiscard]] const char *pages_read(struct pages *p, const struct disk *d, MDB_txn *txn,

@@ -17,7 +17,7 @@ enum source_hashes {
 	HASHES_DIFFER,
 };
 
-/* What a source answers. A standing is an enum paxos_standing, or 0 without a mark. */
+/* A source's answer. A standing is an enum paxos_standing, or 0 without a mark. */
 struct source_answer {
 	enum source_hashes hashes;
 	uint32_t standing;

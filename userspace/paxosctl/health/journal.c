@@ -16,6 +16,9 @@
 #define MARK	"damaged.journal"
 #define RECORD	"repairs"
 
+#define UNRECORDED \
+	"the disk is probably failing, so check it; the warning stays while the node's directory cannot record it"
+
 /* The repairs for which a mark was made: @count of this @incarnation. Only 0.8 reads @boot. */
 struct repairs {
 	uint8_t incarnation[16];
@@ -68,8 +71,7 @@ static bool check_repairs(struct health *h)
 		return false;
 	found_warning(h, IS_JOURNAL_REPAIRED, 0, "the journal was damaged, and the node has repaired it");
 	if (!is_recorded && h->count > before)
-		h->finding[before].remedy =
-			"the disk is probably failing, so check it; the warning stays while the node's directory cannot record it";
+		h->finding[before].remedy = UNRECORDED;
 	return true;
 }
 

@@ -71,6 +71,7 @@ static int child_run(struct helper *h, const struct paxosnl_member *source)
 	struct shared *shared = h->child.shared;
 	struct snapshot s = { .fd = -1 };
 	int rc = child_ask(h, source, &s);
+	struct survey sv;
 	char order;
 
 	if (rc)
@@ -79,7 +80,8 @@ static int child_run(struct helper *h, const struct paxosnl_member *source)
 		transfer_end(&shared->t);
 		_exit(EXIT_DONE);
 	}
-	rc = compare_check_offer(&h->st, source) ? : transfer_receive(&shared->t, &h->st, &s) ? :
+	rc = survey_begin(&sv, &h->st) ? : compare_check_offer(&h->st, source, sv.member, sv.up) ? :
+	     transfer_receive(&shared->t, &h->st, &s) ? :
 	     compare_check_fetched(&h->st, source, s.instance);
 	if (rc)
 		return rc;

@@ -65,11 +65,13 @@ uint32_t snapshot_kept_elsewhere(const struct store *st);
 
 /*
  * These return -ENOTRECOVERABLE if this node must take no snapshot of the member, and update @st.
- * The first comes before the request, and the second asks all members before the transfer. The last
- * comes before the snapshot is kept, because the log may have grown or got the mark meanwhile.
+ * The first comes before the request, and the second before the transfer. That one also asks @all[i]
+ * for each bit i of @up. The last comes before the snapshot is kept, because the log may have grown
+ * or got the mark meanwhile.
  */
 [[nodiscard]] int compare_check_source(struct store *st, const struct paxosnl_member *member);
-[[nodiscard]] int compare_check_offer(struct store *st, const struct paxosnl_member *member);
+[[nodiscard]] int compare_check_offer(struct store *st, const struct paxosnl_member *member,
+				      const struct paxosnl_member *all, uint64_t up);
 [[nodiscard]]
 int compare_check_fetched(struct store *st, const struct paxosnl_member *member, uint64_t instance);
 
@@ -78,6 +80,13 @@ int compare_check_fetched(struct store *st, const struct paxosnl_member *member,
 int compare_ask(struct transfer *t, struct store *st, uint32_t node, struct source_answer *answer);
 [[nodiscard]] int compare_answer(struct store *st, const struct transfer_log *log,
 				 struct transfer_compared *answer);
+
+/* hashes.c */
+
+void hashes_keep(struct store *st, const struct paxosnl_member *member, uint64_t members,
+		 uint64_t to);
+uint64_t hashes_in_log(const struct store *st, uint64_t instance);
+uint64_t hashes_find(struct store *st, uint32_t node, uint64_t instance);
 
 /* moved.c */
 

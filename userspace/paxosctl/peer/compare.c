@@ -7,8 +7,8 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "ask.h"
 #include "netlink/nl.h"
-#include "trim/trim.h"
 
 /* The member may not have been heard yet. During an upgrade, the module may lack the request. */
 static int compare_note(struct store *st, uint32_t node, uint64_t prefix, enum source_hashes hashes)
@@ -75,18 +75,15 @@ static int compare_with_source(struct store *st, const struct paxosnl_member *me
 }
 
 /* They may have a hash or a mark that the source lacks. Returns true if one of them is marked. */
-static bool compare_with_others(struct store *st, uint32_t source)
+static bool compare_with_others(struct store *st, const struct paxosnl_member *all, uint64_t others)
 {
+	struct reply reply[PAXOS_NODE_MAX];
 	bool marked = false;
-	struct survey sv;
-	uint64_t others;
 	uint32_t i;
 
-	survey_begin(&sv, st);
-	others = sv.up & ~nodes_only(source);
-	ask_all(st, sv.member, others, WANT_COMPARE, LEAST_BIAS, sv.reply);
+	ask_all(st, all, others, WANT_COMPARE, LEAST_BIAS, reply);
 	for_each_index(i, others)
-		marked |= !sv.reply[i].error && sv.reply[i].compared.standing;
+		marked |= !reply[i].error && reply[i].compared.standing;
 	return marked;
 }
 
@@ -98,16 +95,14 @@ static bool has_vote(const struct paxosnl *nl, const struct paxosnl_group *g)
 	       cause != PAXOS_CAUSE_REMOVED;
 }
 
-static int compare_judge(struct store *st, const struct paxosnl_member *member, bool asks_others,
+static int compare_judge(struct store *st, const struct paxosnl_member *member, bool sees_mark,
 			 struct source_answer *answer)
 {
-	struct source_receiver self = { .prefix = st->group.prefix };
+	struct source_receiver self = { .prefix = st->group.prefix, .sees_mark = sees_mark };
 	struct paxosnl_group g;
-	int rc = compare_with_source(st, member, answer);
+	const int rc = compare_with_source(st, member, answer) ? :
+		       paxosnl_group_get(st->nl, st->name, &g);
 
-	if (!rc && asks_others)
-		self.sees_mark = compare_with_others(st, member->node);
-	rc = rc ? : paxosnl_group_get(st->nl, st->name, &g);
 	if (rc)
 		return rc;
 	self.standing = st->nl->standing;
@@ -124,12 +119,16 @@ int compare_check_source(struct store *st, const struct paxosnl_member *member)
 	return store_update(st) ? : compare_judge(st, member, false, &answer);
 }
 
-int compare_check_offer(struct store *st, const struct paxosnl_member *member)
+int compare_check_offer(struct store *st, const struct paxosnl_member *member,
+			const struct paxosnl_member *all, uint64_t up)
 {
-	struct source_answer answer;
+	const uint64_t others = up & ~nodes_only(member->node);
 	const int rc = store_update(st);
+	struct source_answer answer;
 
-	return rc || !st->group.needs_snapshot ? rc : compare_judge(st, member, true, &answer);
+	if (rc || !st->group.needs_snapshot)
+		return rc;
+	return compare_judge(st, member, compare_with_others(st, all, others), &answer);
 }
 
 int compare_check_fetched(struct store *st, const struct paxosnl_member *member, uint64_t instance)

@@ -147,9 +147,10 @@ static int plan_flush(struct store *st, struct snapshot *s, const struct trim_pl
 int plan_prepare(struct store *st, struct snapshot *s, const struct trim_plan *plan)
 {
 	const int rc = plan_flush(st, s, plan);
+	struct survey sv;
 
-	if (!rc)
-		hashes_keep(st, plan->limit);
+	if (!rc && !survey_begin(&sv, st))
+		hashes_keep(st, sv.member, sv.listed, plan->limit);
 	return rc;
 }
 

@@ -47,12 +47,6 @@ void holdings_share(void);
 [[nodiscard]] int holdings_read(struct store *st, uint64_t how, struct holdings *h);
 void holdings_verify(struct store *st);
 
-/* hashes.c */
-
-void hashes_keep(struct store *st, uint64_t to);
-uint64_t hashes_in_log(const struct store *st, uint64_t instance);
-uint64_t hashes_find(struct store *st, uint32_t node, uint64_t instance);
-
 /* application.c */
 
 [[nodiscard]] int application_follow(struct store *st, uint64_t *read);

@@ -5,6 +5,7 @@
 #include <linux/fiemap.h>
 #include <linux/fs.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
@@ -29,7 +30,7 @@ static struct {
 /* The linker redirects these. The files are on tmpfs, and a scrub opens its file anew. */
 __typeof__(open64) __real_open64, __wrap_open64;
 __typeof__(pread64) __wrap_pread64;
-int __wrap_ioctl(int fd, unsigned long request, ...);
+__typeof__(ioctl) __wrap_ioctl;
 
 int __wrap_ioctl(int fd, unsigned long request, ...)
 {

@@ -15,10 +15,10 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "auto.h"
+#include "ask.h"
 #include "netlink/watch.h"
-#include "trim.h"
 
+#define ENTRY_MIN	128	/* bytes of the log that an entry takes at least */
 #define RECORDS		256	/* in one write */
 
 enum { PLACE_FIRST, PLACE_LAST, PLACE_HASHES };
@@ -140,7 +140,7 @@ static void hashes_add(struct hashes *h, uint64_t to)
 /* Get the trim point, or a later instance if a recovery's jump follows it. */
 static uint64_t hashes_oldest(const struct paxosnl_group *g)
 {
-	const uint64_t entries_max = g->log_size / auto_cost(0) * 2;
+	const uint64_t entries_max = g->log_size / ENTRY_MIN;
 
 	return g->prefix - MIN(g->prefix - g->trim, entries_max);
 }
@@ -197,17 +197,15 @@ static void hashes_tidy(const struct store *st, uint64_t members)
 	globfree(&found);
 }
 
-/* Call this before a trim up to @to. */
-void hashes_keep(struct store *st, uint64_t to)
+/* Call this before a trim up to @to, with @member[i] for each bit i of @members. */
+void hashes_keep(struct store *st, const struct paxosnl_member *member, uint64_t members,
+		 uint64_t to)
 {
-	struct survey sv;
 	uint32_t i;
 
-	if (survey_begin(&sv, st))
-		return;
-	hashes_tidy(st, sv.listed);
-	for_each_index(i, sv.listed)
-		hashes_keep_for(st, &sv.member[i], to);
+	hashes_tidy(st, members);
+	for_each_index(i, members)
+		hashes_keep_for(st, &member[i], to);
 }
 
 /* Get this node's running hash at @instance for the member @node, 0 = not known. */
