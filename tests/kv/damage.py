@@ -2,6 +2,7 @@
 """Damage is found and repaired, and is never copied. Replicas that differ are reported."""
 
 import contextlib
+import errno
 import json
 import mmap
 import os
@@ -939,6 +940,70 @@ def outvoted_server_that_catches_up_keeps_its_store_and_the_fault():
         follow_remedies(group, two)
 
 
+def crash_during_a_catch_up_gives_no_side_up():
+    with outvoted(SHORTEST) as (group, _):
+        one, two, _ = group.servers
+        inodes, home = two.inodes(), two.data.parent
+        two.prefix = [*preload(home, "faults.c"), f"FAULTS={home}",
+                      "ASAN_OPTIONS=verify_asan_link_order=0"]
+        home.joinpath("rename").symlink_to(str(errno.EIO))
+        trim_past(group, two, one)
+        wait_for(lambda: not two.runs())
+        assert {two.file.stat().st_ino} == inodes
+        # After the instance: the parties, the right and the retired nodes, standing and version.
+        sets = bytes.fromhex("0000000000000002 0000000000000005 0000000000000000")
+        trailer = Snapshot(two.snapshot.read_bytes()).state[-35:]
+        assert trailer[0] == 0 and trailer[9:] == sets + b"\x08\x01", trailer
+        record = two.data.joinpath("store.mdb.difference").read_bytes()
+        assert record[8:] == sets + b"\x30\x01", record
+        two.launch()
+        wait_for(lambda: two.fault("store.mdb.old"))
+        two.await_more("scrubs_total", 2)
+        differs(one, 1)
+        assert [path.stat().st_ino for path in two.old_files()] == [*inodes]
+
+
+def snapshot_from_before_the_report_overwrites_no_store():
+    with stocked() as (group, _):
+        wrong, right, late = group.servers
+        inodes = late.inodes()
+        trim_past(group, late, wrong)
+        wait_for(lambda: late.is_ready() and late.inodes() != inodes)
+        wait_for(lambda: os.listdir(late.data) == ["store.mdb"])
+        group.set_interval("off")
+        late.stop()
+        group.stop(late.node)
+        forge(wrong)
+        wrong.start()
+        group.trim(wrong.node, right.node)
+        assert wrong.save() and not right.scrub()
+        differs(wrong, 1)
+        right.stop()
+        group.stop(right.node)
+        inodes = late.inodes()
+        group.act("start", late.node)
+        late.launch()
+        is_held(late)
+        group.act("start", right.node)
+        assert Snapshot(late.snapshot.read_bytes()).state[-1] == 0
+        assert [path.stat().st_ino for path in wait_for(late.old_files)] == [*inodes]
+
+
+def unreadable_record_of_a_difference_costs_only_a_vote():
+    with stocked() as (group, _):
+        one, two, three = group.servers
+        three.stop()
+        one.stop()
+        one.data.joinpath("store.mdb.difference").write_bytes(b"cut short")
+        one.start()
+        wait_for(lambda: one.metrics().get("scrubs_total"))
+        assert "cannot read store.mdb.difference" in one.said() and not one.answers("/health")
+        assert two.answers("/health")
+        three.start()
+        group.await_health()
+        two.check_quiet()
+
+
 def outvoted_store_can_be_named_the_winner():
     with outvoted(HOURLY) as (group, wanted):
         assert name_winner(group[2]).returncode == 0
@@ -987,6 +1052,8 @@ ktap.run_together([
     outvoted_server_serves_again_when_the_majority_changes,
     catch_up_keeps_its_side_of_a_tie_and_the_fault, copy_breaks_no_tie,
     outvoted_server_that_catches_up_keeps_its_store_and_the_fault,
+    crash_during_a_catch_up_gives_no_side_up, snapshot_from_before_the_report_overwrites_no_store,
+    unreadable_record_of_a_difference_costs_only_a_vote,
     outvoted_store_can_be_named_the_winner, scrub_ends_the_difference_with_a_retired_server,
     two_damaged_stores_without_the_third_host_are_not_lost,
     repair_waits_for_room_for_the_snapshot_and_the_store,

@@ -2,7 +2,7 @@
 /*
  * Makes one call fail, by LD_PRELOAD. If $FAULTS/CALL is a link to the number of an error, the next
  * such call removes the link, and fails with that error. CALL is "write", "flush" or "root", for
- * the steps of a commit to store.mdb.
+ * the steps of a commit to store.mdb, or "rename", for a new file that takes this name.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -47,6 +47,13 @@ ssize_t pwrite(int fd, const void *bytes, size_t length, off_t at)
 int fdatasync(int fd)
 {
 	return fails(fd, "flush") ? -1 : (int)syscall(SYS_fdatasync, fd);
+}
+
+int rename(const char *from, const char *to)
+{
+	if (!strcmp(basename(to), "store.mdb") && take_fault("rename"))
+		return -1;
+	return renameat(AT_FDCWD, from, AT_FDCWD, to);
 }
 
 ssize_t writev(int fd, const struct iovec *parts, int count)

@@ -20,7 +20,7 @@
 
 #define REWRITE_PAUSE	(5 * SECOND)	/* between two attempts to write a deleted file */
 
-enum { STORE, NEW, LOADED, PACKED, OLD, DIRECTORY, FILES };
+enum { STORE, NEW, LOADED, PACKED, OLD, UNDECIDED, DIRECTORY, FILES };
 
 static const struct store_hooks hooks = {
 	watches_changed, watches_end, expiry_renewed, expiry_revoked, answer_note_misread,
@@ -54,7 +54,7 @@ struct reading {
 	int lack;		/* or, unless this is 0, there is no room */
 	bool is_invalid;	/* the source is proved damaged */
 	const struct difference *record;	/* of the store from @snapshot */
-	bool keeps;		/* the earlier file */
+	enum fate fate;		/* of the earlier file */
 };
 
 static char *directory_path(void)
@@ -263,6 +263,7 @@ static void open_directory(void)
 	paths[LOADED] = text_of("%s.loaded", paths[STORE]);
 	paths[PACKED] = text_of("%s.packed", paths[STORE]);
 	paths[OLD] = text_of("%s.old", paths[STORE]);
+	paths[UNDECIDED] = text_of("%s.replaced", paths[STORE]);
 	make_directory(path);
 	if (open_lack)
 		return;
@@ -428,31 +429,65 @@ void files_quarantine(void)
 		say("cannot quarantine %s: %s", paths[STORE], paxosnl_log_error(server.log));
 }
 
-static void move_aside(bool is_damaged)
+/* Returns false if @from is missing. It loses its name only where no hard link can be made. */
+static bool add_name(const char *from, const char *to)
+{
+	if (link(from, to) && rename(from, to)) {
+		if (errno != ENOENT)
+			die(EXIT_FAILED, "cannot rename %s: %m", from);
+		return false;
+	}
+	flush_directory(directory);
+	return true;
+}
+
+static void keep_as_old(const char *from, bool is_damaged)
 {
 	char *path = text_of("%s", paths[OLD]);
-	unsigned int number;
+	struct stat file = { 0 };
+	unsigned int n;
 	bool is_kept;
 
-	for (number = 2; !access(path, F_OK); number++) {
+	/* After a crash, the file may have such a name already. */
+	is_kept = !stat(from, &file);
+	for (n = 2; !access(path, F_OK) && presence_of(path, &file) != FILE_PRESENT; n++) {
 		free(path);
-		path = text_of("%s.%u", paths[OLD], number);
+		path = text_of("%s.%u", paths[OLD], n);
 	}
-	is_kept = !rename(paths[STORE], path);
+	is_kept = (is_kept && !access(path, F_OK)) || add_name(from, path);
 	if (is_kept)
 		say("the earlier file is kept as %s", path);
-	else if (errno != ENOENT)
-		die(EXIT_FAILED, "cannot rename %s: %m", paths[STORE]);
 	if (is_damaged)
 		marks_note_repair(is_kept ? path : NULL);
 	free(path);
 }
 
+bool files_have_undecided(void)
+{
+	return !access(paths[UNDECIDED], F_OK);
+}
+
+void files_decide(bool keeps)
+{
+	if (!directory_is_own() || !files_have_undecided())
+		return;
+	if (keeps)
+		keep_as_old(paths[UNDECIDED], false);
+	unlink(paths[UNDECIDED]);
+}
+
+/* A crash may leave the earlier store with this record, so only the next tick confirms the copy. */
+static void note_copy(struct difference record)
+{
+	record.standing &= ~IS_CONFIRMED;
+	marks_set_difference(&record);
+}
+
 /*
- * After a crash between the two renames, the store is missing and is built again. So no crash
- * leaves a side of a difference with the @record of its successor, which is NULL for no change.
+ * No crash leaves STORE missing, which would count as the operator's choice (E25). @loaded is NULL
+ * unless the new store is from a snapshot.
  */
-static void install(const char *path, const struct difference *record)
+static void install(const char *path, const struct reading *loaded)
 {
 	const bool is_copy = path == paths[PACKED];
 	const bool repairs = is_copy ? packing.repairs : files_are_repairing();
@@ -460,11 +495,12 @@ static void install(const char *path, const struct difference *record)
 	if (!directory_is_own())
 		die(EXIT_FAILED, "cannot rename %s: its directory is deleted or replaced", path);
 	if (keep || repairs || presence_of(paths[STORE], &own) == FILE_REPLACED)
-		move_aside(repairs);
+		keep_as_old(paths[STORE], repairs);
+	else if (loaded && loaded->fate == FATE_UNDECIDED && !files_have_undecided())
+		add_name(paths[STORE], paths[UNDECIDED]);
 	keep = false;
-	/* The next tick tries again. */
-	if (record)
-		marks_set_difference(record);
+	if (loaded)
+		note_copy(*loaded->record);
 	if (stat(path, &own) || rename(path, paths[STORE]))
 		die(EXIT_FAILED, "cannot rename %s to %s: %m", path, paths[STORE]);
 	flush_directory(directory);
@@ -647,19 +683,19 @@ static void *read_snapshot(void *reading)
 		unlink(paths[LOADED]);
 		return NULL;
 	}
-	keep |= is_lost_by(r->store) || server.is_outvoted || r->keeps;
+	keep |= is_lost_by(r->store) || server.is_outvoted || r->fate == FATE_KEPT;
 	if (disk_is_damaged(server.store->disk))
 		__atomic_store_n(&is_repairing, true, __ATOMIC_RELAXED);
 	unlink(paths[NEW]);
 	keep |= disk_is_overwritten(server.store->disk);
-	install(paths[LOADED], r->record);
+	install(paths[LOADED], r);
 	return NULL;
 }
 
 enum load_result files_load(FILE *snapshot, struct position at, const struct difference *record,
-			    bool keeps)
+			    enum fate fate)
 {
-	struct reading r = { snapshot, at, .record = record, .keeps = keeps };
+	struct reading r = { snapshot, at, .record = record, .fate = fate };
 
 	if (!directory_is_own())
 		die(EXIT_FAILED, "cannot load a snapshot: %s is deleted or replaced",

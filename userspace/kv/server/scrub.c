@@ -163,6 +163,18 @@ static void follow_outvoted(void)
 	server.outvoted_barrier = reads_want_barrier();
 }
 
+/*
+ * E24: the log after a snapshot may show that the file that it has replaced is a side. A server
+ * that needs the room of that file would never catch up, so it decides by what it knows.
+ */
+static void follow_replaced(bool is_live)
+{
+	if (!audit.has_replaced || !(is_live || files_lack() || load_shortage()))
+		return;
+	files_decide(difference_keeps(&audit.difference, own_bit()));
+	audit.has_replaced = false;
+}
+
 /* E24: the record is stored before a commit passes the entries that it comes from. */
 static void follow_verdict(const struct audit_view *v)
 {
@@ -181,6 +193,7 @@ static void follow_verdict(const struct audit_view *v)
 	told.agreed_at = audit.agreed_at;
 	if (!marks_set_difference(&audit.difference) && audit.difference.parties)
 		group_complain("cannot note in the data directory that the stores differ");
+	follow_replaced(v->is_live);
 	follow_outvoted();
 	follow_refusal();
 }
@@ -382,6 +395,7 @@ void scrub_stop(void)
 void scrub_detach(void)
 {
 	scrub_stop();
+	follow_replaced(false);
 	is_submitting = false;
 }
 
@@ -410,23 +424,30 @@ static void find_difference(void)
 enum load_result scrub_load(FILE *snapshot, struct position at)
 {
 	const bool has_store = files_position().instance || files_are_repairing();
+	const bool has_side = has_store && difference_has_side(&audit.difference);
+	enum fate fate = has_side ? FATE_UNDECIDED : FATE_DELETED;
 	struct difference source = { 0 }, next = audit.difference;
 	uint8_t record[DIFFERENCE_SIZE];
 	enum load_result result;
-	bool keeps;
 
 	if (fseeko(snapshot, -DIFFERENCE_SIZE, SEEK_END) ||
 	    !fread(record, sizeof(record), 1, snapshot) || !difference_decode(&source, record))
 		source = (struct difference){ 0 };
 	rewind(snapshot);
-	keeps = difference_take_copy(&next, own_bit(), &source, at.instance, has_store);
-	result = files_load(snapshot, at, &next, keeps);
-	if (result == LOAD_DONE)
-		audit.difference = next;
-	return result;
+	if (difference_take_copy(&next, own_bit(), &source, at.instance, has_store))
+		fate = FATE_KEPT;
+	result = files_load(snapshot, at, &next, fate);
+	if (result != LOAD_DONE)
+		return result;
+	audit.difference = next;
+	audit.has_replaced |= has_side;
+	return LOAD_DONE;
 }
 
-/* Release 0.8 would reject the snapshot as damaged. */
+/*
+ * Release 0.8 would reject the snapshot as damaged. A retired party may not know that it is one, so
+ * it needs the record, too.
+ */
 bool scrub_freeze(uint8_t record[DIFFERENCE_SIZE])
 {
 	difference_encode(&audit.difference, record);
@@ -448,6 +469,7 @@ void scrub_begin(void)
 	const struct audit_view v = look();
 
 	find_difference();
+	audit.has_replaced |= files_have_undecided();
 	server.is_outvoted = files_position().instance && marks_say_outvoted();
 	if (server.is_outvoted)
 		say("%s: the store is outvoted, and serves when it is confirmed",

@@ -209,9 +209,14 @@ bool files_are_repairing(void);
 /* The store is damaged or outvoted, so it has no position and is not saved. */
 bool files_are_quarantined(void);
 void files_quarantine(void);
-/* @record is stored with the new store. With @keeps, the earlier file stays under another name. */
+/* What becomes of the file that a load replaces, unless it is kept for another reason. */
+enum fate { FATE_DELETED, FATE_UNDECIDED, FATE_KEPT };
+/* @record is stored with the new store. */
 [[nodiscard]] enum load_result files_load(FILE *snapshot, struct position at,
-					  const struct difference *record, bool keeps);
+					  const struct difference *record, enum fate fate);
+/* Does a file with FATE_UNDECIDED exist? */
+bool files_have_undecided(void);
+void files_decide(bool keeps);
 const char *files_directory_path(void);
 /* The store's file, as the next start would find it. */
 enum presence { FILE_PRESENT, FILE_DELETED, FILE_REPLACED };

@@ -86,8 +86,9 @@ void audit_begin(struct audit *a, const struct audit_view *v, bool is_outvoted)
 		.active_at = v->now, .heard_at = v->now, .begun_at = v->now, .is_new = true,
 		.is_requested = a->is_requested, .is_outvoted = is_outvoted,
 		.agreed_at = a->agreed_at, .difference = a->difference,
-		/* The server may have ended before the log had its news. */
-		.owes_news = a->owes_news || a->difference.parties,
+		.has_replaced = a->has_replaced,
+		/* The log may lack its news. Without a round, a record is only a guess. */
+		.owes_news = a->owes_news || (a->difference.parties && a->difference.round),
 	};
 
 	memcpy(next.rebuilds_until, a->rebuilds_until, sizeof(next.rebuilds_until));
@@ -427,6 +428,8 @@ enum audit_action audit_apply(struct audit *a, const struct audit_view *v, uint6
 		take_news(a, v, &m);
 	if (m.verb == REPLY)
 		take_answer(a, v, instance, &m);
+	if (a->has_replaced && (m.verb == NEWS || m.verb == REPLY))
+		difference_note_replaced(&a->difference, bit_of(v->node));
 	if (m.verb == NAME && m.node == v->node && v->is_live) {
 		a->naming = instance;
 		a->has_answered = false;

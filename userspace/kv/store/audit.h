@@ -78,6 +78,7 @@ struct audit {
 	bool is_outvoted;
 	uint64_t agreed_at;
 	struct difference difference;	/* the caller stores it, and sets it before audit_begin() */
+	bool has_replaced;	/* a load has replaced a store; the caller clears it when live */
 	bool owes_news;		/* this server has changed that, and the log may not show it */
 	uint64_t news_at;	/* that NEWS is under way */
 	uint64_t naming;	/* the instance of a NAME for this server, 0 = it is answered */

@@ -75,7 +75,8 @@ static void go_on_holding(struct difference *d, uint64_t self)
 		return;
 	d->parties |= self;
 	d->right &= ~self;
-	d->standing |= HAS_YIELDED;
+	if (!(d->standing & IS_DISPLACED))
+		d->standing |= HAS_YIELDED;
 }
 
 void difference_take_news(struct difference *d, uint64_t self, const struct difference *news)
@@ -118,28 +119,58 @@ void difference_catch_up(struct difference *d, uint64_t self, uint64_t members, 
 		d->standing &= IS_CONFIRMED;
 }
 
+bool difference_has_side(const struct difference *d)
+{
+	return (d->standing & (IS_COPY | IS_CONFIRMED)) != IS_COPY;
+}
+
+bool difference_keeps(const struct difference *d, uint64_t self)
+{
+	return d->parties & self || d->standing & IS_DISPLACED || difference_doubts(d, self);
+}
+
+static void displace(struct difference *d, uint64_t self)
+{
+	d->standing = (d->standing & ~HAS_YIELDED) | IS_DISPLACED;
+	d->parties |= self;
+	d->right &= ~self;
+}
+
+void difference_note_replaced(struct difference *d, uint64_t self)
+{
+	const bool has_won = d->parties && d->right & self && d->standing & HAS_WINNER;
+
+	if (has_won ? !(d->standing & IS_CONFIRMED) :
+		      d->parties & self && !(d->standing & HAS_YIELDED))
+		displace(d, self);
+}
+
 bool difference_take_copy(struct difference *d, uint64_t self, const struct difference *source,
 			  uint64_t instance, bool has_store)
 {
 	const struct difference old = *d;
-	const bool is_bare_copy = (old.standing & (IS_COPY | IS_CONFIRMED)) == IS_COPY;
-	const bool has_side = has_store && !is_bare_copy;
+	const bool has_side = has_store && difference_has_side(&old);
+	/* A naming ends each displacement, so this one has come after it. */
+	const bool has_displaced_winner = old.standing & IS_DISPLACED && old.standing & HAS_WINNER;
 	/* A snapshot of release 0.8 has no record, but no difference ends without a party. */
 	const bool is_news = source->parties ? source->round >= old.round :
 					       instance >= old.round && !(old.parties & self);
-	bool is_party;
+	bool is_confirmed;
 
 	if (is_news)
 		*d = *source;
 	d->standing = IS_COPY | (old.standing & (IS_DISPLACED | HAS_YIELDED | HAS_WINNER));
 	if (is_news)
 		d->standing |= source->standing & (IS_CONFIRMED | HAS_WINNER);
-	if (d->standing & HAS_WINNER)
+	is_confirmed = d->standing & IS_CONFIRMED;
+	if (d->standing & HAS_WINNER && (is_confirmed || !has_displaced_winner))
 		d->standing = (d->standing & ~IS_DISPLACED) | HAS_YIELDED;
-	is_party = (d->parties | old.parties) & self;
-	if (has_side && is_party && !(d->standing & HAS_YIELDED)) {
-		d->standing |= IS_DISPLACED;
-		d->parties |= self;
-	}
-	return has_side && (is_party || difference_doubts(d, self));
+	if (!has_side)
+		return false;
+	if (old.parties & self && !(d->standing & HAS_YIELDED))
+		displace(d, self);
+	if (old.standing & IS_CONFIRMED && !is_confirmed && d->parties && !(d->parties & self))
+		displace(d, self);
+	difference_note_replaced(d, self);
+	return old.parties & self || difference_keeps(d, self);
 }

@@ -60,6 +60,12 @@ void difference_take_news(struct difference *d, uint64_t self, const struct diff
 void difference_take_winner(struct difference *d, uint64_t instance, uint64_t winner, bool is_own);
 /* The server has caught up with a log that has these members, and was last recovered there. */
 void difference_catch_up(struct difference *d, uint64_t self, uint64_t members, uint64_t recovery);
+/* Could the own store be a side? A copy that is not confirmed is none. */
+bool difference_has_side(const struct difference *d);
+/* A copy has replaced such a store. Must that file be kept? */
+bool difference_keeps(const struct difference *d, uint64_t self);
+/* What the record says of this node concerns that file, and not the copy. */
+void difference_note_replaced(struct difference *d, uint64_t self);
 /*
  * Makes @d the record of a copy, whose snapshot is of @instance and has the record @source.
  * Returns true if the store that the copy replaces must be kept.

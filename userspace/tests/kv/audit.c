@@ -659,12 +659,18 @@ static struct snapshot save(const struct host *h)
 
 static void load(struct host *h, struct snapshot s, bool has_store)
 {
-	h->kept += difference_take_copy(&h->audit.difference, bit(h), &s.record, s.instance,
-					has_store) || (has_store && h->audit.is_outvoted);
+	struct difference *d = &h->audit.difference;
+	const bool has_side = has_store && difference_has_side(d);
+	const bool keeps = difference_take_copy(d, bit(h), &s.record, s.instance, has_store) ||
+			   (has_store && h->audit.is_outvoted);
+
 	h->digest = s.digest;
 	h->position = s.instance;
 	start(h, false);
+	h->audit.has_replaced = has_side;
 	replay(h);
+	h->audit.has_replaced = false;
+	h->kept += keeps || (has_side && difference_keeps(d, bit(h)));
 }
 
 /* The operator moves the store away. */
@@ -796,9 +802,9 @@ static void e23_a_snapshot_from_before_the_report_gives_no_vote(void)
 	early = save(&h[2]);
 	restart(&h[2]);
 	pass(MINUTE);
-	load(&h[3], early, false);
+	load(&h[3], early, true);
 	pass(HOUR);
-	check(!h[1].audit.is_outvoted && is_held(&h[3]));
+	check(!h[1].audit.is_outvoted && is_held(&h[3]) && h[3].kept == 1);
 }
 
 static void e23_news_that_a_restart_has_lost_is_sent_again(void)
@@ -879,6 +885,134 @@ static void e24_a_server_that_has_missed_its_verdict_keeps_its_store(void)
 	h[2] = h[4];
 	load(&h[2], save(&h[1]), true);
 	check(h[2].kept == 1);
+}
+
+static void e24_a_party_that_learns_it_after_its_catch_up_keeps_its_store(void)
+{
+	struct host *h = begin(2, HOUR);
+	struct snapshot early;
+
+	pass(MINUTE);
+	h[2].digest++;
+	h[2].scrub_time = 3 * SECOND;
+	request(&h[2]);
+	pass(2 * SECOND);
+	h[1].is_up = false;
+	early = save(&h[2]);
+	pass(MINUTE);
+	check(differing(&h[2]) == 1 && !h[1].audit.difference.parties);
+	load(&h[1], early, true);
+	check(h[1].kept == 1 && h[1].audit.difference.standing & IS_DISPLACED);
+	pass(HOUR);
+	check(is_held(&h[1]) && !passes(&h[2]));
+}
+
+/* Host 1 has had the right store, and has loaded @wrong in its place. */
+static void check_loser_has_not_won(struct host *h, struct snapshot wrong)
+{
+	load(&h[1], wrong, true);
+	pass(HOUR);
+	check(h[1].kept == 1 && is_held(&h[1]) && !passes(&h[2]));
+	load(&h[1], save(&h[2]), true);
+	restart(&h[2]);
+	pass(HOUR);
+	check(h[1].kept == 1 && is_held(&h[1]) && !passes(&h[2]));
+	check(name_winner(&h[2]) == NAMING_WON);
+	pass(MINUTE);
+	check(all_work());
+}
+
+static void e25_a_catch_up_does_not_overturn_the_winner(void)
+{
+	unsigned int retires;
+	struct host *h;
+
+	for (retires = 0; retires < 2; retires++) {
+		h = begin_tie(2);
+		h[2].is_up = false;
+		check(name_winner(&h[1]) == NAMING_WON);
+		if (retires)
+			scrub_by_hand(&h[1]);
+		h[1].is_up = false;
+		restart(&h[2]);
+		pass(MINUTE);
+		check_loser_has_not_won(h, save(&h[2]));
+	}
+}
+
+static void e25_a_winner_that_has_missed_its_reply_is_not_overturned(void)
+{
+	struct snapshot before;
+	struct difference tied;
+	unsigned int is_early;
+	struct host *h;
+
+	for (is_early = 0; is_early < 2; is_early++) {
+		h = begin_tie(2);
+		before = save(&h[2]);
+		tied = h[1].audit.difference;
+		h[2].is_up = false;
+		check(name_winner(&h[1]) == NAMING_WON);
+		h[1].is_up = false;
+		h[1].audit.difference = tied;
+		restart(&h[2]);
+		check_loser_has_not_won(h, is_early ? before : save(&h[2]));
+	}
+}
+
+static void e24_a_copy_of_a_retired_store_displaces_a_confirmed_one(void)
+{
+	struct host *h = begin_outvoted();
+	struct snapshot wrong;
+
+	h[2].is_up = false;
+	scrub_by_hand(&h[1]);
+	h[1].is_up = false;
+	h[3].is_up = false;
+	restart(&h[2]);
+	wrong = save(&h[2]);
+	load(&h[1], wrong, true);
+	check(h[1].kept == 1 && is_held(&h[1]));
+}
+
+static void e22_an_unreadable_record_concerns_only_its_server(void)
+{
+	struct host *h = begin(3, HOUR);
+	unsigned int i;
+
+	pass(MINUTE);
+	h[1].audit.difference = (struct difference){ 0, 1, 6, .standing = HAS_YIELDED };
+	restart(&h[1]);
+	check(!passes(&h[1]));
+	for (i = 0; i < MINUTE / TICK; i++) {
+		pass(TICK);
+		check(passes(&h[2]) && passes(&h[3]));
+	}
+	check(all_work());
+}
+
+/* The file store.mdb.difference has these bytes, and so has the end of a snapshot. */
+static void e24_the_record_of_release_0_9_is_read(void)
+{
+	uint8_t stored[] = {
+		1, 2, 3, 4, 5, 6, 7, 8,  0x80, 0, 0, 0, 0, 0, 0, 6,  0, 0, 0, 0, 0, 0, 1, 1,
+		0, 0, 0, 0, 0, 0, 0, 4,  0xb0, 1,
+	};
+	const struct difference wanted = {
+		0x0102030405060708, 0x8000000000000006, 0x101, 4,
+		IS_COPY | IS_DISPLACED | HAS_WINNER,
+	};
+	uint8_t bytes[DIFFERENCE_SIZE];
+	struct difference d;
+
+	static_assert(sizeof(stored) == DIFFERENCE_SIZE && IS_CONFIRMED == 8 && HAS_YIELDED == 64);
+	check(difference_decode(&d, stored) && difference_equal(&d, &wanted));
+	difference_encode(&wanted, bytes);
+	check(!memcmp(bytes, stored, sizeof(stored)));
+	stored[33] = 0;
+	check(!difference_decode(&d, stored));
+	stored[33] = 2;
+	check(!difference_decode(&d, stored));
 }
 
 static void e25_the_winner_confirms_its_copies_and_outvotes_the_rest(void)
@@ -1165,6 +1299,12 @@ int main(void)
 	run(e24_a_catch_up_ends_no_tie);
 	run(e24_the_catch_up_of_an_outvoted_server_leaves_the_fault);
 	run(e24_a_server_that_has_missed_its_verdict_keeps_its_store);
+	run(e24_a_party_that_learns_it_after_its_catch_up_keeps_its_store);
+	run(e25_a_catch_up_does_not_overturn_the_winner);
+	run(e25_a_winner_that_has_missed_its_reply_is_not_overturned);
+	run(e24_a_copy_of_a_retired_store_displaces_a_confirmed_one);
+	run(e22_an_unreadable_record_concerns_only_its_server);
+	run(e24_the_record_of_release_0_9_is_read);
 	run(e25_the_winner_confirms_its_copies_and_outvotes_the_rest);
 	run(e25_an_outvoted_store_can_win);
 	run(e25_a_refused_naming_changes_nothing);
