@@ -81,6 +81,19 @@ int leftover_begin_probe(struct leftover_probe *p, const char *name)
 	return leftover_begin_guard(&p->guard, delete_probe, probe_name(name, p->name));
 }
 
+/* The first member may have given the probe its identity by now, and with it the voters. */
+static int add_to_probe(struct paxosnl *nl, struct paxosnl_member *member)
+{
+	int rc;
+
+	member->role = PAXOS_ROLE_LEARNER;
+	rc = paxosnl_member_new(nl, member);
+	if (rc != -EBUSY)
+		return rc;
+	member->role = PAXOS_ROLE_VOTER;
+	return paxosnl_member_new(nl, member);
+}
+
 int leftover_add_probe(struct ctl *ctl, const struct leftover_probe *p, struct group_spec *spec,
 		       const struct paxosnl_member members[PAXOS_NODE_MAX])
 {
@@ -101,10 +114,9 @@ int leftover_add_probe(struct ctl *ctl, const struct leftover_probe *p, struct g
 	for (i = 0; !rc && i < PAXOS_NODE_MAX; i++) {
 		member = members[i];
 		member.group = p->name;
-		member.role = PAXOS_ROLE_LEARNER;
 		if (!member.node || member.node == spec->group.node)
 			continue;
-		if (paxosnl_member_new(ctl->nl, &member))
+		if (add_to_probe(ctl->nl, &member))
 			rc = fail_kernel(ctl->nl, "cannot ask node %u", member.node);
 	}
 	return rc;

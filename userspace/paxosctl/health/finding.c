@@ -24,7 +24,7 @@ static const struct {
 	const char *by_hand;
 } kinds[KINDS] = {
 	[IS_DIVERGED] = { "log-diverged",
-		"replace no journal yet, because that may decide which log is kept; follow \"Diverged logs\" in the manual",
+		"follow \"Diverged logs\" in the manual to its end, and replace no journal before you have chosen a winner",
 	},
 	[IS_EQUIVOCATION] = { "equivocation",
 		"see \"dmesg\" for the member, and check its disk; if no host reports log-diverged, run \"paxosctl group clear %g\"",

@@ -13,6 +13,7 @@ enum hindrance {
 	NOT_AUTO	= 1 << 7,	/* the trim policy is not "auto" */
 	NO_ROOM		= 1 << 8,	/* the node's directory cannot take a snapshot */
 	NO_SUCCESSOR	= 1 << 9,	/* a new journal would not bring the state back */
+	DIVERGED	= 1 << 10,	/* the logs have diverged */
 };
 
 #define NO_RENEWAL	(NOT_SPARED | VOTER_FAULTY)
@@ -71,6 +72,9 @@ static const struct {
 	{ IS_STALLED, NOT_AUTO,
 	  "start the application on any host; if it has ended for good, run \"paxosctl group set %g trim auto\" on each host, and then \"paxosctl snapshot retire %g force\"",
 	},
+	{ IS_NEEDS_SNAPSHOT, DIVERGED,
+	  "if no member may send one, treat this host as a loser in \"Diverged logs\" in the manual",
+	},
 	{ IS_NEEDS_SNAPSHOT, NO_ROOM, "fix the fault no-room first, and wait for the snapshot" },
 	{ IS_OLD_SERVICE, VOTER_FAULTY, "fix the other voters first, and then finish the upgrade" },
 	{ IS_OLD_SERVICE, NOT_SPARED,
@@ -104,6 +108,7 @@ static unsigned int find_hindrances(const struct health *h)
 	facts.glance = h->watch.glance;
 	found |= recovery_is_last_resort(h) ? LAST_RESORT : 0;
 	found |= h->watch.led ? 0 : NO_LEADER;
+	found |= has_fault(h, IS_DIVERGED) ? DIVERGED : 0;
 	found |= allows_changes(h, &facts) ? 0 : NO_CHANGE;
 	found |= h->application_node ? STILL_RUNS : 0;
 	found |= g->trim_policy == PAXOS_TRIM_AUTO ? 0 : NOT_AUTO;

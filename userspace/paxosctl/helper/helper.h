@@ -50,6 +50,7 @@ struct helper {
 	int errors[PAXOS_NODE_MAX];	/* the last one of each source is not printed again */
 	int patience[PAXOS_NODE_MAX];	/* &transfer.patience for each source */
 	struct start start;
+	bool has_compared;		/* the log with the members, before the first trim */
 	uint64_t vetted;		/* instance of a snapshot with &shared.is_vetted */
 	uint64_t copied;		/* last snapshot that was fetched, carried or found */
 	uint64_t registered;		/* last state that application_register() has dealt with */

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "helper.h"
+#include "netlink/nl.h"
 #include "netlink/watch.h"
 
 #define ASK_AGAIN	10000	/* ms between two searches for an application at the members */
@@ -123,6 +124,25 @@ static uint64_t helper_pace(struct helper *h, uint64_t limit, bool round)
 	return MIN(to, helper_is_crowded(h) ? limit : MIN(limit, before));
 }
 
+/*
+ * Without an application, only the log has the values of this node's side of a divergence. A node
+ * that catches up after a start may fill its log before a HELLO shows that, so it asks. P21b
+ */
+static bool helper_keeps_side(struct helper *h, const struct trim_view *v)
+{
+	struct paxosnl_group g;
+	struct survey sv;
+
+	if (trim_has_application(v))
+		return false;
+	if (!h->has_compared && h->st.group.boot > 1 && !survey_begin(&sv, &h->st))
+		compare_with_members(&h->st, sv.member, sv.up);
+	else if (!h->st.nl->diverged)
+		return false;
+	h->has_compared = true;
+	return !paxosnl_group_get(h->st.nl, h->st.name, &g) && !source_may_send(h->st.nl->standing);
+}
+
 static void helper_follow_plan(struct helper *h, const struct trim_view *v, struct snapshot *s,
 			       const struct trim_wish *wish)
 {
@@ -135,7 +155,8 @@ static void helper_follow_plan(struct helper *h, const struct trim_view *v, stru
 		plan_explain(&h->st, v, s, &plan);
 		helper_complain(h, TROUBLE_TRIM, "trim the log");
 	}
-	if ((plan.passes && helper_carries(h, v)) || plan.limit <= v->trim)
+	if ((plan.passes && helper_carries(h, v)) || plan.limit <= v->trim ||
+	    helper_keeps_side(h, v))
 		return;
 	rc = plan_prepare(&h->st, s, &plan) ? :
 	     paxosnl_group_trim(h->st.nl, h->st.name, plan.limit, false);

@@ -75,6 +75,9 @@ uint32_t snapshot_kept_elsewhere(const struct store *st);
 [[nodiscard]]
 int compare_check_fetched(struct store *st, const struct paxosnl_member *member, uint64_t instance);
 
+/* Compare with @all[i] for each bit i of @whom. Returns true if one of them is marked. */
+bool compare_with_members(struct store *st, const struct paxosnl_member *all, uint64_t whom);
+
 /* The two ends of WANT_COMPARE. */
 [[nodiscard]]
 int compare_ask(struct transfer *t, struct store *st, uint32_t node, struct source_answer *answer);

@@ -74,15 +74,14 @@ static int compare_with_source(struct store *st, const struct paxosnl_member *me
 	return rc;
 }
 
-/* They may have a hash or a mark that the source lacks. Returns true if one of them is marked. */
-static bool compare_with_others(struct store *st, const struct paxosnl_member *all, uint64_t others)
+bool compare_with_members(struct store *st, const struct paxosnl_member *all, uint64_t whom)
 {
 	struct reply reply[PAXOS_NODE_MAX];
 	bool marked = false;
 	uint32_t i;
 
-	ask_all(st, all, others, WANT_COMPARE, LEAST_BIAS, reply);
-	for_each_index(i, others)
+	ask_all(st, all, whom, WANT_COMPARE, LEAST_BIAS, reply);
+	for_each_index(i, whom)
 		marked |= !reply[i].error && reply[i].compared.standing;
 	return marked;
 }
@@ -128,7 +127,8 @@ int compare_check_offer(struct store *st, const struct paxosnl_member *member,
 
 	if (rc || !st->group.needs_snapshot)
 		return rc;
-	return compare_judge(st, member, compare_with_others(st, all, others), &answer);
+	/* The others may have a hash or a mark that the source lacks. */
+	return compare_judge(st, member, compare_with_members(st, all, others), &answer);
 }
 
 int compare_check_fetched(struct store *st, const struct paxosnl_member *member, uint64_t instance)
