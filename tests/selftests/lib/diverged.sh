@@ -58,11 +58,16 @@ hide_loss() {
 	wait_for 30 state 1 voting
 }
 
-# renew HOST: the host gives up its journal and its snapshots
-renew() {
+# wipe HOST: the host gives up its journal and its snapshots
+wipe() {
 	[ -z "${served[$1]:-}" ] || halt "$1"
 	rm -r "disk/$1/g.journal" "disk/$1/g.node$1"
 	ctl 3 cluster export g file "exported.$1"
 	serve "$1"
+}
+
+# renew HOST: it joins again after that
+renew() {
+	wipe "$1"
 	join_empty "$1" "exported.$1" timeout 60000
 }
