@@ -58,8 +58,8 @@ hide_loss() {
 	wait_for 30 state 1 voting
 }
 
-# wipe HOST: the host gives up its journal and its snapshots
-wipe() {
+# give_up HOST: the host gives up its journal and its snapshots
+give_up() {
 	[ -z "${served[$1]:-}" ] || halt "$1"
 	rm -r "disk/$1/g.journal" "disk/$1/g.node$1"
 	ctl 3 cluster export g file "exported.$1"
@@ -68,6 +68,6 @@ wipe() {
 
 # renew HOST: it joins again after that
 renew() {
-	wipe "$1"
+	give_up "$1"
 	join_empty "$1" "exported.$1" timeout 60000
 }
