@@ -19,6 +19,7 @@
 #define PAXOS_JOURNAL_BLOCK	4096	/* bytes of a block */
 #define PAXOS_JOURNAL_SUPERS	2	/* superblocks, at the beginning */
 #define PAXOS_JOURNAL_BATCH	64	/* maximum number of blocks in a batch */
+#define PAXOS_JOURNAL_REPAIRS	3	/* offset in &paxos_journal_super.pad */
 
 /**
  * struct paxos_journal_super - where the journal begins
@@ -26,8 +27,8 @@
  * @version: PAXOS_JOURNAL_VERSION
  * @group: id of the group
  * @node: node id, 0 = no node has used the journal
- * @pad: zero
- * @repairs: how often the node has repaired the journal; a release before 0.9 writes 0
+ * @pad: zero up to PAXOS_JOURNAL_REPAIRS. Then follows a __be32 that says how often the node has
+ *	repaired the journal; a release before 0.9 writes 0.
  * @id: random number that identifies the journal
  * @generation: rises with each write of a superblock; the superblock with the higher generation is
  *	the current one
@@ -46,8 +47,7 @@ struct paxos_journal_super {
 	__be32	version;
 	__be32	group;
 	__u8	node;
-	__u8	pad[3];
-	__be32	repairs;
+	__u8	pad[7];
 	__u8	id[16];
 	__be64	generation;
 	__be64	blocks;

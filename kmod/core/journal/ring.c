@@ -98,12 +98,12 @@ static u64 batch_checksum(const struct paxos_ring *ring, const u8 *batch, u32 le
  */
 u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block)
 {
+	const __be32 repairs = cpu_to_be32(ring->repairs);
 	struct paxos_journal_super w = {
 		.magic = cpu_to_be64(PAXOS_JOURNAL_MAGIC),
 		.version = cpu_to_be32(PAXOS_JOURNAL_VERSION),
 		.group = cpu_to_be32(ring->group),
 		.node = ring->node,
-		.repairs = cpu_to_be32(ring->repairs),
 		.generation = cpu_to_be64(ring->generation + 1),
 		.blocks = cpu_to_be64(ring->blocks),
 		.place = cpu_to_be64(ring->tail.place),
@@ -111,6 +111,7 @@ u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block)
 		.reached = cpu_to_be64(ring->head.number),
 	};
 
+	memcpy(w.pad + PAXOS_JOURNAL_REPAIRS, &repairs, sizeof(repairs));
 	memcpy(w.id, ring->id, sizeof(w.id));
 	w.checksum = cpu_to_be64(super_checksum(&w));
 	memset(block, 0, PAXOS_JOURNAL_BLOCK);
@@ -176,10 +177,13 @@ static int read_blocks(struct paxos_ring_reader *reader, u64 block, u32 n)
 
 static void take_super(struct paxos_ring *ring, const struct paxos_journal_super *w)
 {
+	__be32 repairs;
+
 	memcpy(ring->id, w->id, sizeof(ring->id));
 	ring->group = be32_to_cpu(w->group);
 	ring->node = w->node;
-	ring->repairs = be32_to_cpu(w->repairs);
+	memcpy(&repairs, w->pad + PAXOS_JOURNAL_REPAIRS, sizeof(repairs));
+	ring->repairs = be32_to_cpu(repairs);
 	ring->generation = be64_to_cpu(w->generation);
 	ring->blocks = be64_to_cpu(w->blocks);
 	ring->tail.place = be64_to_cpu(w->place);
