@@ -155,24 +155,34 @@ static bool is_fit(struct sim *sim, struct sim_node *node, struct sim_node *sour
 	return source_is_fit(&answer, &self);
 }
 
+static void note_copy(struct sim *sim, struct sim_node *node, const struct sim_node *source)
+{
+	struct paxos_event copy = { .type = PAXOS_EVENT_COPY };
+
+	if (source->core.divergence.marked)
+		node_step(sim, node, &copy);
+}
+
 static bool check_offer(struct sim *sim, struct sim_node *node, struct sim_node *source)
 {
-	if (paxos_catchup_needs_snapshot(&node->core) && !is_fit(sim, node, source, true))
+	if (!paxos_catchup_needs_snapshot(&node->core))
+		return source_may_send(standing_of(source));
+	if (!is_fit(sim, node, source, true))
 		return false;
-	return source_may_send(standing_of(source));
+	note_copy(sim, node, source);
+	return true;
 }
 
 static bool check_fetched(struct sim *sim, struct sim_node *node, uint64_t instance)
 {
-	struct paxos_event copy = { .type = PAXOS_EVENT_COPY };
 	const bool is_ahead = instance > node->core.log.prefix;
 
 	if (!is_ahead && !node->core.divergence.marked)
 		return true;
 	if (!is_fit(sim, node, node->source, false))
 		return false;
-	if (is_ahead && node->source->core.divergence.marked)
-		node_step(sim, node, &copy);
+	if (is_ahead)
+		note_copy(sim, node, node->source);
 	return true;
 }
 

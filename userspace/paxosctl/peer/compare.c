@@ -111,6 +111,14 @@ static int compare_judge(struct store *st, const struct paxosnl_member *member, 
 	return 0;
 }
 
+/* During an upgrade, the module may lack the request. P21e */
+static int compare_note_copy(struct store *st, const struct source_answer *answer)
+{
+	const int rc = answer->standing ? group_note_copy(st->nl, st->name) : 0;
+
+	return rc == -EOPNOTSUPP ? 0 : rc;
+}
+
 int compare_check_source(struct store *st, const struct paxosnl_member *member)
 {
 	struct source_answer answer;
@@ -128,7 +136,8 @@ int compare_check_offer(struct store *st, const struct paxosnl_member *member,
 	if (rc || !st->group.needs_snapshot)
 		return rc;
 	/* The others may have a hash or a mark that the source lacks. */
-	return compare_judge(st, member, compare_with_members(st, all, others), &answer);
+	return compare_judge(st, member, compare_with_members(st, all, others), &answer) ? :
+	       compare_note_copy(st, &answer);
 }
 
 int compare_check_fetched(struct store *st, const struct paxosnl_member *member, uint64_t instance)
@@ -141,7 +150,7 @@ int compare_check_fetched(struct store *st, const struct paxosnl_member *member,
 	if (rc || (!is_ahead && !st->nl->diverged))
 		return rc;
 	rc = compare_judge(st, member, false, &answer);
-	if (!rc && is_ahead && answer.standing)
-		rc = group_note_copy(st->nl, st->name);
-	return rc == -EOPNOTSUPP ? 0 : rc ? : store_update(st);
+	if (!rc && is_ahead)
+		rc = compare_note_copy(st, &answer);
+	return rc ? : store_update(st);
 }
