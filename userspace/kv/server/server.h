@@ -209,7 +209,7 @@ bool files_are_repairing(void);
 /* The store is damaged or outvoted, so it has no position and is not saved. */
 bool files_are_quarantined(void);
 void files_quarantine(void);
-/* What becomes of the file that a load replaces, unless it is kept for another reason. */
+/* The fate of the file that a load replaces, unless it is kept for another reason. */
 enum fate { FATE_DELETED, FATE_UNDECIDED, FATE_KEPT };
 /* @record is stored with the new store. */
 [[nodiscard]] enum load_result files_load(FILE *snapshot, struct position at,

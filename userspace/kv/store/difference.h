@@ -64,7 +64,7 @@ void difference_catch_up(struct difference *d, uint64_t self, uint64_t members, 
 bool difference_has_side(const struct difference *d);
 /* A copy has replaced such a store. Must that file be kept? */
 bool difference_keeps(const struct difference *d, uint64_t self);
-/* What the record says of this node concerns that file, and not the copy. */
+/* The record's entries for this node concern that file, and not the copy. */
 void difference_note_replaced(struct difference *d, uint64_t self);
 /*
  * Makes @d the record of a copy, whose snapshot is of @instance and has the record @source.

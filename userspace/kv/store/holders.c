@@ -22,7 +22,7 @@ static struct holder *holder_of(const struct node *n)
 
 static int holder_compare(const void *key, const struct node *n)
 {
-	const struct holder *h = holder_of(n);
+	const struct holder *h = container_of(n, struct holder, node);
 	const struct holder_key *k = key;
 
 	return strcmp(k->role, h->role) ? : strcmp(k->user, h->user->record->name);

@@ -65,9 +65,9 @@ uint32_t snapshot_kept_elsewhere(const struct store *st);
 
 /*
  * These return -ENOTRECOVERABLE if this node must take no snapshot of the member, and update @st.
- * The first comes before the request, and the second before the transfer. That one also asks @all[i]
- * for each bit i of @up. The last comes before the snapshot is kept, because the log may have grown
- * or got the mark meanwhile.
+ * The first comes before the request, and the second before the transfer. That one also asks
+ * @all[i] for each bit i of @up. The last comes before the snapshot is kept, because the log may
+ * have grown or got the mark meanwhile.
  */
 [[nodiscard]] int compare_check_source(struct store *st, const struct paxosnl_member *member);
 [[nodiscard]] int compare_check_offer(struct store *st, const struct paxosnl_member *member,
