@@ -89,7 +89,7 @@ link = $(CC) $(filter-out -fhardened -Wno-hardened -M%,$(flags)) \
 	$(if $(SANITIZE),,-fPIE -pie -z relro -z now) $(LDFLAGS)
 # For the code of others. A filter would also drop a -Wall of CFLAGS, which its other flags need.
 foreign_flags := $(call flags_with,)
-lib_cflags := $(shell $(PKG_CONFIG) --cflags libmnl libsodium)
+lib_cflags := $(shell $(PKG_CONFIG) --cflags libmnl libsodium libxxhash)
 lib_libs := $(shell $(PKG_CONFIG) --libs libmnl libsodium) -pthread
 # The tool loads libkmod, libmicrohttpd and libmount only when it needs them.
 ctl_cflags := $(shell $(PKG_CONFIG) --cflags jansson libkmod libseccomp)

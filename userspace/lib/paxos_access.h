@@ -45,7 +45,9 @@ enum paxos_access_op {
 	PAXOS_ACCESS_DAMAGED,
 	PAXOS_ACCESS_DIVERGED,
 	PAXOS_ACCESS_REJECT,
-	PAXOS_ACCESS_TRANSFER
+	PAXOS_ACCESS_TRANSFER,
+	/* The socket "read" takes this one too. */
+	PAXOS_ACCESS_FIND_SEGMENT
 };
 
 /* In the instance of PAXOS_ACCESS_FAILED and _PASSED: the application saves no state. */

@@ -397,6 +397,8 @@ typedef int (*paxosnl_entry_cb)(const struct paxosnl_entry *entry, void *data);
 /* Writes or reads the whole state of an application. Returns 0 on success. Must not close @file. */
 typedef int (*paxosnl_state_cb)(FILE *file, void *data);
 
+#define PAXOSNL_FROM_OLDEST	UINT64_MAX
+
 /**
  * struct paxosnl_application - the functions of an application; each returns 0 on success
  * @apply: apply one value; this must have the same effect on all nodes. The entry is valid until
@@ -409,10 +411,9 @@ typedef int (*paxosnl_state_cb)(FILE *file, void *data);
  *	handle may call @load at any time. NULL = the application has no state.
  * @topic: @apply gets only the values with this topic; NULL = only the values without a topic;
  *	PAXOSNL_ALL_TOPICS = all values
- * @from: first instance to pass to @apply; must be 0 if @load is set. 0 = begin with the oldest
- *	instance that this node can still deliver, which depends on the node's trim point and
- *	snapshots. 1 = begin at the start of the log. If the node can no longer deliver the
- *	requested instance, paxosnl_log_run() fails with ERANGE.
+ * @from: first instance to pass to @apply; must be 0 if @load is set. 0 = begin at the start of
+ *	the log. If a value of the topic from there on is no longer on this node, paxosnl_log_run()
+ *	fails with ERANGE. PAXOSNL_FROM_OLDEST = begin with the oldest value that the node has.
  */
 struct paxosnl_application {
 	paxosnl_entry_cb apply;

@@ -20,11 +20,11 @@ static void log_report(struct paxosnl_log *log)
 	uint64_t ahead = 0;
 	int rc = 0;
 
-	if (!instance || nl_now() < log->reports_at)
+	if (!reader_position(r) || nl_now() < log->reports_at)
 		return;
 	if (r->broken == -ECANCELED)
-		rc = store_note_failed(&r->st, reader_saves(r), instance, &r->label);
-	else if (!r->broken)
+		rc = store_note_failed(&r->st, reader_saves(r), reader_position(r), &r->label);
+	else if (!r->broken && instance)
 		rc = store_note_passed(&r->st, reader_saves(r), instance, &r->label, &ahead);
 	/* A service that hangs must not block the program again and again. */
 	if (remote_is_away(rc) && rc != -ETIMEDOUT)

@@ -124,7 +124,9 @@ uint64_t paxosnl_log_lineage(const struct paxosnl_log *log)
 
 	if (!r)
 		return 0;
-	return reader_is_ahead(r) ? r->lineage.given : lineage_at(r, reader_instance(r));
+	if (reader_is_ahead(r))
+		return r->lineage.given;
+	return lineage_of(&r->lineage.log, reader_instance(r));
 }
 
 enum paxosnl_status paxosnl_log_set_lineage(struct paxosnl_log *log, uint64_t lineage)

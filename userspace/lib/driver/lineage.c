@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
-/*
- * The lineage of an instance stands for the group's origin and the last recovery before the
- * instance. Two logs that both have an instance, with the same lineage, are equal up to there.
- */
+/* Checks that the state of a service comes from the node's log, see logic/descent.h. */
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
@@ -10,30 +7,6 @@
 #include "netlink/nl.h"
 #include "netlink/watch.h"
 #include "reader.h"
-
-/* Get @instance, or if a recovery has lost it, the last instance before it that was kept. */
-uint64_t lineage_kept(const struct paxos_channel_journal *j, uint64_t instance)
-{
-	int i;
-
-	for (i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
-		if (instance > j->kept[i] && instance < j->recovery[i])
-			return j->kept[i];
-	return instance;
-}
-
-/* Returns 0 if the origin is not known. */
-uint64_t lineage_at(const struct reader *r, uint64_t instance)
-{
-	const struct paxos_channel_journal *j = &r->lineage.log;
-	uint64_t recovery = 0;
-	int i;
-
-	for (i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
-		if (j->recovery[i] && j->recovery[i] <= instance)
-			recovery = j->recovery[i];
-	return j->origin ? (j->origin ^ recovery) ? : 1 : 0;
-}
 
 /* Each recovery changes the identity, so ask once for each identity. */
 int lineage_learn(struct reader *r)
@@ -69,7 +42,7 @@ int lineage_check(struct reader *r)
 
 	if (resumes && (at >= r->st.group.trim || !lineage_is_known(r)))
 		return 0;
-	if (resumes && r->lineage.given != lineage_at(r, at))
+	if (resumes && r->lineage.given != lineage_of(&r->lineage.log, at))
 		r->broken = nl_errorf(r->st.nl, -ESTALE, "the state of instance %" PRIu64
 				      " comes from another log: its lineage differs", at);
 	else if (kept < at)

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /*
  * A reader passes trimmed entries if a snapshot proves that none of them is a value for its
- * application. It takes only the sessions, and the application keeps its state, even an empty one.
+ * application, or if the segments have those values. It takes only the sessions, and the
+ * application keeps its state, even an empty one.
  */
 #include <endian.h>
+#include <errno.h>
+#include <inttypes.h>
 #include <sys/param.h>
 
 #include "netlink/nl.h"
@@ -21,20 +24,54 @@ static bool pass_may_start_empty(struct reader *r)
 	       !registry_read(r->st.nl, r->st.name, &registry) && !registry.seeded;
 }
 
+/* The reader goes on with @t, which it owns from now on, after the values from the segments. */
+static int pass_begin_backlog(struct reader *r, struct paxosnl_sessions *t)
+{
+	const uint64_t at = reader_position(r), skipped = r->app.from ? r->app.from - 1 : 0;
+	const struct backlog_reader reader = {
+		.topic = r->label.topic,
+		.have = MAX(at, skipped),
+		.hash = skipped > at ? 0 : reader_is_ahead(r) ? r->service.hash : r->hash,
+		.from_oldest = !reader_loads(r) && !r->app.from,
+	};
+	const int rc = backlog_begin(&r->backlog, &r->st, t, &reader);
+
+	if (rc == -ESTALE)
+		r->broken = rc;
+	return rc;
+}
+
+/* Were the values that the application lacks to be kept? A state would be the faster way. */
+static bool pass_has_backlog(const struct reader *r, const struct snapshot *s,
+			     const struct paxosnl_sessions *t)
+{
+	const struct kept *kept = sessions_kept(t);
+	const char *topic = r->label.topic;
+
+	return !s->has_state && !s->durable && r->st.group.trim_policy == PAXOS_TRIM_AUTO &&
+	       (!kept_is_covered(kept, topic) ||
+		kept_omitted(kept, sessions_topics(t), topic) <= reader_position(r));
+}
+
 static bool pass_to(struct reader *r, struct snapshot *s)
 {
 	const uint64_t at = reader_position(r);
 	struct paxosnl_sessions *t;
+	uint64_t last = 0;
 	bool passes;
 
 	if (s->instance < r->st.group.trim || (r->missed > at && s->instance >= r->missed) ||
 	    paxosnl_sessions_open(&t, 1))
 		return false;
 	passes = !snapshot_read_sessions(s, t);
-	if (passes)
-		r->missed = topics_last(sessions_topics(t), r->label.topic);
-	passes = passes && r->missed <= at && (at || pass_may_start_empty(r)) &&
+	if (passes) {
+		last = topics_last(sessions_topics(t), r->label.topic);
+		r->missed = last > at && !pass_has_backlog(r, s, t) ? last : 0;
+	}
+	passes = passes && !r->missed && (at || pass_may_start_empty(r)) &&
 		 (!reader_is_ahead(r) || sessions_registry(t)->retired <= at);
+	if (passes && last > at)
+		return !pass_begin_backlog(r, t);
 	paxosnl_sessions_close(passes ? r->sessions : t);
 	if (!passes)
 		return false;
@@ -86,4 +123,70 @@ bool reader_pass(struct reader *r)
 	passed = !store_find_sessions(&r->st, &s) && pass_to(r, &s);
 	snapshot_close(&s);
 	return passed;
+}
+
+static int pass_refuse(struct reader *r, uint64_t gone)
+{
+	return nl_errorf(r->st.nl, -ERANGE, "values up to instance %" PRIu64
+			 " are no longer on this node: to go on without them, set the application's \"from\" to %"
+			 PRIu64 " or to PAXOSNL_FROM_OLDEST (\"start\" and paxos.OLDEST in Python)",
+			 gone, gone + 1);
+}
+
+/* Like reader_pass(), for an application that loads no snapshots. Returns 0 or a negative errno. */
+int reader_pass_stateless(struct reader *r)
+{
+	const struct paxosnl_group *g = &r->st.group;
+	const bool misses = r->app.from && r->app.from <= g->trim;
+	struct paxosnl_sessions *t;
+	int rc;
+
+	/* The position may be in the other log. P21f */
+	if (misses && r->st.nl->diverged && reader_is_unchecked(r))
+		return pass_refuse(r, g->trim);
+	if (paxosnl_sessions_open(&t, 1))
+		return nl_error(r->st.nl, -ENOMEM, NULL);
+	sessions_reset(t, reader_instance(r), 0);
+	rc = paxosnl_sessions_load(r->st.nl, r->st.name, t);
+	if (!rc)
+		return pass_begin_backlog(r, t);
+	paxosnl_sessions_close(t);
+	if (rc == -ENODATA && misses && g->trim_policy != PAXOS_TRIM_AUTO)
+		return pass_refuse(r, g->trim);
+	return rc;
+}
+
+/* Until the backlog ends, the application is like a service that resumes after this value. */
+static int pass_value_cb(const struct paxosnl_entry *entry, void *data)
+{
+	struct reader *r = data;
+
+	r->service.instance = entry->instance;
+	r->service.hash = entry->hash;
+	r->lineage.given = lineage_of(&r->backlog.all.log, entry->instance);
+	r->app.from = entry->instance + 1;
+	return reader_deliver(r, entry);
+}
+
+/* Like reader_step(), while the reader has a backlog. */
+int reader_step_backlog(struct reader *r)
+{
+	const int rc = backlog_step(&r->backlog, pass_value_cb, r);
+
+	if (rc == -ERANGE && reader_loads(r)) {
+		r->missed = r->backlog.gone;
+		backlog_close(&r->backlog);
+		return 1;
+	}
+	if (rc == -ERANGE || rc == -ESTALE)
+		r->broken = rc == -ERANGE ? pass_refuse(r, r->backlog.gone) : rc;
+	if (rc)
+		return r->broken ? : rc;
+	paxosnl_sessions_close(r->sessions);
+	r->sessions = backlog_finish(&r->backlog);
+	r->hash = 0;
+	r->app.from = r->app.from ? : reader_instance(r) + 1;
+	/* A barrier from before the trim may be below the values of the backlog. */
+	r->doubted &= reader_is_ahead(r);
+	return 1;
 }

@@ -88,6 +88,9 @@ int reader_open(struct reader **rp, struct paxosnl *nl, const char *group,
 		return -ENOMEM;
 	*r = (struct reader){ .st.nl = nl, .st.name = group, .app = *app, .data = data };
 	r->flushed.running = -1;
+	/* From here on, 0 stands for the oldest value, or for the one after the snapshot. */
+	if (!app->load)
+		r->app.from = app->from == PAXOSNL_FROM_OLDEST ? 0 : app->from ? : 1;
 	if (app->topic) {
 		snprintf(r->label.topic, sizeof(r->label.topic), "%s", app->topic);
 		r->app.topic = r->label.topic;
@@ -118,6 +121,7 @@ void reader_close(struct reader *r)
 	if (r->saver)
 		(void)reader_end_save(r);
 	flushed_end(r);
+	backlog_close(&r->backlog);
 	paxosnl_sessions_close(r->sessions);
 	free(r);
 }
@@ -181,16 +185,6 @@ static int reader_look(struct reader *r)
 	if (rc == -ESTALE && r->origin.unchecked)
 		r->broken = rc;
 	return rc ? : lineage_learn(r) ? : lineage_check(r);
-}
-
-/*
- * Would the application miss values if the reader skipped the log up to @instance? An application
- * that loads snapshots misses nothing, because the snapshot replaces the values. Any other
- * application misses values if it has asked to start at or below @instance.
- */
-static bool reader_misses(const struct reader *r, uint64_t instance)
-{
-	return !reader_loads(r) && r->app.from && r->app.from <= instance;
 }
 
 /*
@@ -457,9 +451,8 @@ static int reader_lack_state(struct reader *r)
 }
 
 /*
- * Load the node's snapshot, so that the reader continues after the snapshot's instance. If the
- * application does not load snapshots, only the sessions are needed. The sessions may then come
- * from the file "sessions" instead, and the reader continues after that file's instance.
+ * Get the reader past the trim point: by the node's snapshot, or if the application can do without
+ * that, by the segments.
  */
 static int reader_load(struct reader *r)
 {
@@ -471,18 +464,8 @@ static int reader_load(struct reader *r)
 		return r->broken;
 	if (r->saver)
 		return nl_error(r->st.nl, -ENODATA, "a snapshot is loaded after the present save");
-	if (!reader_loads(r)) {
-		rc = paxosnl_sessions_load(r->st.nl, r->st.name, r->sessions);
-		if (!rc)
-			r->hash = 0;
-		if (!rc && !r->app.from)
-			r->app.from = reader_instance(r) + 1;
-		if (!rc && reader_misses(r, reader_instance(r)))
-			r->broken = nl_errorf(r->st.nl, -ERANGE,
-					      "the log can only be followed from instance %" PRIu64,
-					      reader_instance(r) + 1);
-		return r->broken ? : rc;
-	}
+	if (!reader_loads(r))
+		return reader_pass_stateless(r);
 	if (r->load_at && nl_now() < r->load_at)
 		return nl_error(r->st.nl, -ENODATA, NO_ROOM_TO_LOAD);
 	if (r->flushed.quarantine == PAXOSNL_STATE_DIVERGED && !r->flushed.begun)
@@ -508,11 +491,23 @@ static int reader_load(struct reader *r)
 	return rc;
 }
 
-static int reader_apply_cb(const struct paxosnl_entry *entry,
-			   const struct paxosnl_delivery *delivery, void *data)
+/* Pass an applied entry to the application if it has its topic. Returns @r->broken. */
+int reader_deliver(struct reader *r, const struct paxosnl_entry *entry)
 {
 	char topic[PAXOSNL_NAME_MAX + 1];
 	struct paxosnl_entry value;
+
+	if (entry_has_topic(entry, r->app.topic, &value, topic) &&
+	    (r->deliver ? r->deliver(&value, r->deliver_data) : r->app.apply(&value, r->data)))
+		r->broken = nl_errorf(r->st.nl, -ECANCELED,
+				      "the application has failed at instance %" PRIu64,
+				      entry->instance);
+	return r->broken;
+}
+
+static int reader_apply_cb(const struct paxosnl_entry *entry,
+			   const struct paxosnl_delivery *delivery, void *data)
+{
 	struct reader *r = data;
 
 	if (entry_skips(entry, r->app.from)) {
@@ -523,13 +518,9 @@ static int reader_apply_cb(const struct paxosnl_entry *entry,
 	if (reader_note_hash(r, entry->instance, entry->hash))
 		return r->broken;
 	r->app.from = r->app.from ? : entry->instance;
-	if (delivery->verdict == PAXOSNL_DELIVER && entry->instance >= r->app.from &&
-	    entry_has_topic(entry, r->app.topic, &value, topic) &&
-	    (r->deliver ? r->deliver(&value, r->deliver_data) : r->app.apply(&value, r->data)))
-		r->broken = nl_errorf(r->st.nl, -ECANCELED,
-				      "the application has failed at instance %" PRIu64,
-				      entry->instance);
-	return r->broken;
+	if (delivery->verdict != PAXOSNL_DELIVER || entry->instance < r->app.from)
+		return 0;
+	return reader_deliver(r, entry);
 }
 
 /*
@@ -721,12 +712,14 @@ int reader_step(struct reader *r)
 		rc = rc == -ENODATA ? 0 : rc;
 		r->begun = !rc;
 	}
+	if (!rc && r->backlog.sessions)
+		return reader_step_backlog(r);
 	if (reader_instance(r) >= r->target || r->target > g->prefix)
 		r->target = g->prefix;
 	if (!rc && reader_instance(r) < r->target)
 		rc = reader_feed_chunk(r->st.nl, r->st.name, r->sessions, r->target,
 				       reader_apply_cb, r);
-	if (rc == -ERANGE && !reader_misses(r, reader_instance(r) + 1))
+	if (rc == -ERANGE && !r->broken)
 		return reader_look(r) ? : reader_load(r) ? : 1;
 	if (rc || reader_instance(r) < r->target)
 		return rc ? : 1;

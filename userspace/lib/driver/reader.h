@@ -7,7 +7,7 @@
 #ifndef PAXOSNL_READER_H
 #define PAXOSNL_READER_H
 
-#include "snapshot/snapshot.h"
+#include "backlog.h"
 
 /*
  * A reader runs at this interval, in ms, even if no event arrives. A reader may be waiting for the
@@ -81,7 +81,9 @@ struct lineage {
  * @data: passed to the functions of @app
  * @label: the application's name and topic
  * @service: the service that @app stands for, without its strings; size 0 = none. Its instance
- *	becomes 0 when a snapshot replaces the state.
+ *	becomes 0 when a snapshot replaces the state. For any application, its instance and hash
+ *	follow the values from @backlog, because @sessions cannot.
+ * @backlog: the trimmed values that the application gets next
  * @deliver: if set, this gets the values in place of the application, and passes them on
  * @deliver_data: passed to @deliver
  * @hash: running hash at the instance of @sessions, 0 = not known
@@ -125,6 +127,7 @@ struct reader {
 	void *data;
 	struct label label;
 	struct paxosnl_service service;
+	struct backlog backlog;
 	paxosnl_entry_cb deliver;
 	void *deliver_data;
 	uint64_t hash;
@@ -225,7 +228,7 @@ static inline uint64_t reader_reserve(const struct reader *r, uint64_t size)
 	return r->flushed.on ? room_reserve(size, r->st.group.log_size) : 0;
 }
 
-/* Does the state of a service include entries that the reader has not read yet? */
+/* Does the application's state include entries that the sessions have not got yet? */
 static inline bool reader_is_ahead(const struct reader *r)
 {
 	return reader_instance(r) < r->service.instance;
@@ -253,7 +256,13 @@ void reader_note_roster(struct reader *r, const struct paxos_channel_roster *ros
 int reader_step(struct reader *r);
 [[nodiscard]] int reader_save(struct reader *r);
 [[nodiscard]] int reader_end_save(struct reader *r);
+int reader_deliver(struct reader *r, const struct paxosnl_entry *entry);
+
+/* pass.c */
+
 bool reader_pass(struct reader *r);
+int reader_pass_stateless(struct reader *r);
+int reader_step_backlog(struct reader *r);
 
 /* lineage.c */
 
@@ -262,8 +271,6 @@ static inline bool lineage_is_known(const struct reader *r)
 	return r->lineage.given && r->lineage.log.origin;
 }
 
-uint64_t lineage_kept(const struct paxos_channel_journal *j, uint64_t instance);
-uint64_t lineage_at(const struct reader *r, uint64_t instance);
 int lineage_learn(struct reader *r);
 [[nodiscard]] int lineage_check(struct reader *r);
 

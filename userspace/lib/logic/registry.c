@@ -47,7 +47,8 @@ enum registry_verb registry_decode(struct registry *request, const struct paxosn
 	return head.verb;
 }
 
-void registry_apply(struct registry *r, const struct paxosnl_entry *entry)
+/* Returns false if @entry changes nothing. */
+bool registry_apply(struct registry *r, const struct paxosnl_entry *entry)
 {
 	struct registry request;
 	const enum registry_verb verb = registry_decode(&request, entry);
@@ -55,13 +56,14 @@ void registry_apply(struct registry *r, const struct paxosnl_entry *entry)
 	if (verb == REGISTRY_RETIRE)
 		*r = (struct registry){ .retired = entry->instance };
 	if (verb != REGISTRY_ADD)
-		return;
+		return verb;
 	if (r->labelled && request.labelled && !label_equal(&r->label, &request.label))
-		return;
+		return false;
 	/* Any application may load a state without a label, which is the way to rename one. */
 	r->seeded |= !request.labelled;
 	r->instance = entry->instance;
 	r->node = request.node;
 	r->labelled = request.labelled;
 	r->label = request.label;
+	return true;
 }

@@ -43,6 +43,6 @@ bool label_equal(const struct label *a, const struct label *b);
 size_t registry_encode(enum registry_verb verb, uint32_t node, const struct label *label,
 		       uint8_t bytes[CLAIM_ENTRY_MAX]);
 enum registry_verb registry_decode(struct registry *request, const struct paxosnl_entry *entry);
-void registry_apply(struct registry *r, const struct paxosnl_entry *entry);
+bool registry_apply(struct registry *r, const struct paxosnl_entry *entry);
 
 #endif /* PAXOSNL_REGISTRY_H */

@@ -63,6 +63,7 @@ struct session {
  *	request is applied
  * @topics: the last value of each topic, likewise
  * @registry: the application of the group, likewise
+ * @kept: the values that segments must have, likewise
  * @text: text of the last error
  */
 struct paxosnl_sessions {
@@ -76,6 +77,7 @@ struct paxosnl_sessions {
 	struct claims claims;
 	struct topics topics;
 	struct registry registry;
+	struct kept kept;
 	char text[256];
 };
 
@@ -203,6 +205,23 @@ static int session_get(struct paxosnl_sessions *t, uint64_t client,
 	return 0;
 }
 
+static void session_note_entry(struct paxosnl_sessions *t, const struct paxosnl_entry *entry)
+{
+	uint64_t key = TOPICS_KEY_NONE;
+
+	if (entry->kind == PAXOS_KIND_LOCK) {
+		if (registry_apply(&t->registry, entry))
+			kept_follow_registry(&t->kept, &t->registry);
+		return;
+	}
+	if (entry->kind == PAXOS_KIND_VALUE)
+		t->topics.plain = entry->instance;
+	else
+		key = topics_apply(&t->topics, entry, t->registry.label.topic);
+	if (key)
+		kept_apply(&t->kept, entry, key);
+}
+
 /* @s is the client's session, NULL = it has none yet. */
 static int session_apply(struct paxosnl_sessions *t, struct session *s,
 			 const struct paxosnl_entry *entry)
@@ -215,12 +234,7 @@ static int session_apply(struct paxosnl_sessions *t, struct session *s,
 		rc = session_error(t, -ENOMEM, "out of memory");
 	if (rc)
 		return rc;
-	if (entry->kind == PAXOS_KIND_VALUE)
-		t->topics.plain = entry->instance;
-	else if (entry->kind == PAXOS_KIND_TOPIC)
-		topics_apply(&t->topics, entry, t->registry.label.topic);
-	else
-		registry_apply(&t->registry, entry);
+	session_note_entry(t, entry);
 	t->count += !session_is_used(s);
 	s->applied = entry->sequence;
 	*session_instance_slot(s, s->applied) = entry->instance;
@@ -398,6 +412,7 @@ void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t hori
 	topics_reset(&t->topics, instance);
 	*t = (struct paxosnl_sessions){
 		.keep = t->keep, .next = instance + 1, .horizon = horizon, .topics = t->topics,
+		.kept.last = instance,
 	};
 }
 
@@ -414,6 +429,11 @@ struct topics *sessions_topics(const struct paxosnl_sessions *t)
 struct registry *sessions_registry(const struct paxosnl_sessions *t)
 {
 	return (struct registry *)&t->registry;
+}
+
+struct kept *sessions_kept(const struct paxosnl_sessions *t)
+{
+	return (struct kept *)&t->kept;
 }
 
 struct claims *sessions_claims(const struct paxosnl_sessions *t)
@@ -496,6 +516,7 @@ int sessions_copy(const struct paxosnl_sessions *t, struct paxosnl_sessions **co
 		claims.error = sessions_put(*copy, &session);
 	topics_copy(&t->topics, &(*copy)->topics);
 	(*copy)->registry = t->registry;
+	(*copy)->kept = t->kept;
 	claims.to = &(*copy)->claims;
 	claims_each(&t->claims, sessions_copy_claim, &claims);
 	return claims.error;

@@ -3,8 +3,7 @@
 #ifndef PAXOSNL_SESSION_H
 #define PAXOSNL_SESSION_H
 
-#include "registry.h"
-#include "topic.h"
+#include "kept.h"
 
 /* A session in an entry of the kind PAXOS_KIND_EXPIRE. Both numbers are big-endian. */
 struct session_name {
@@ -29,6 +28,7 @@ bool session_is_fresh(const struct paxosnl_session *s);
 struct claims *sessions_claims(const struct paxosnl_sessions *t);
 struct topics *sessions_topics(const struct paxosnl_sessions *t);
 struct registry *sessions_registry(const struct paxosnl_sessions *t);
+struct kept *sessions_kept(const struct paxosnl_sessions *t);
 bool sessions_would_apply(const struct paxosnl_sessions *t, const struct paxosnl_entry *entry);
 void sessions_reset(struct paxosnl_sessions *t, uint64_t instance, uint64_t horizon);
 uint64_t sessions_hash(const struct paxosnl_sessions *t);

@@ -14,11 +14,16 @@
 /* FNV-1a. Readers compare names as strings, so a zero byte ends one. */
 static uint64_t topic_key(const char *name, size_t length)
 {
-	uint64_t key = 0xcbf29ce484222325ull;
+	uint64_t key = TOPICS_KEY_NONE;
 
 	for (; length && *name; length--)
 		key = (key ^ (uint8_t)*name++) * 0x100000001b3ull;
 	return key ? : 1;
+}
+
+uint64_t topics_key(const char *topic)
+{
+	return topic_key(topic, SIZE_MAX);
 }
 
 /* Find the slot of @key, or the free one where it belongs. */
@@ -84,23 +89,29 @@ static void topics_forget(struct topics *all, uint64_t instance, const char *kep
 	topics_put(all, topic);
 }
 
-/* Note an applied entry of the kind PAXOS_KIND_TOPIC. A full table keeps only the topic @kept. */
-void topics_apply(struct topics *all, const struct paxosnl_entry *entry, const char *kept)
+/*
+ * Note an applied entry of the kind PAXOS_KIND_TOPIC. A full table keeps only the topic @kept.
+ * Returns the key of its topic, 0 if no reader gets the entry, or UINT64_MAX if it is not known.
+ */
+uint64_t topics_apply(struct topics *all, const struct paxosnl_entry *entry, const char *kept)
 {
 	const uint8_t *bytes = entry->value;
+	uint64_t key;
 
 	if (!entry->length)
-		return;
+		return 0;
 	if (!bytes) {
 		topics_forget(all, entry->instance, "");
-		return;
+		return UINT64_MAX;
 	}
 	if (*bytes >= entry->length)
-		return;
+		return 0;
 	if (all->count == TOPICS_MAX)
 		topics_forget(all, all->named, kept);
 	all->named = entry->instance;
-	topics_put(all, (struct topic){ topic_key((const char *)bytes + 1, *bytes), all->named });
+	key = topic_key((const char *)bytes + 1, *bytes);
+	topics_put(all, (struct topic){ key, all->named });
+	return key;
 }
 
 /* Let the table prove nothing below @instance to an application that follows @topic. */
@@ -124,17 +135,31 @@ void topics_copy(const struct topics *all, struct topics *copy)
 			topics_put(copy, all->slots[i]);
 }
 
+static uint64_t topics_last_of_key(const struct topics *all, uint64_t key)
+{
+	const struct topic *slot = all->size ? topic_find(all->slots, all->size, key) : NULL;
+
+	return slot && slot->key ? slot->last : all->unlisted;
+}
+
 /* Get the bound for an application that follows @topic. "" stands for the values without one. */
 uint64_t topics_last(const struct topics *all, const char *topic)
 {
-	const struct topic *slot;
-
 	if (!*topic)
 		return all->plain;
 	if (!strcmp(topic, PAXOSNL_ALL_TOPICS))
 		return MAX(all->plain, all->named);
-	slot = all->size ? topic_find(all->slots, all->size, topic_key(topic, SIZE_MAX)) : NULL;
-	return slot && slot->key ? slot->last : all->unlisted;
+	return topics_last_of_key(all, topics_key(topic));
+}
+
+/* Get the bound for the topic of @entry, which has its bytes and is not applied yet. */
+uint64_t topics_last_before(const struct topics *all, const struct paxosnl_entry *entry)
+{
+	const uint8_t *bytes = entry->value;
+
+	if (entry->kind != PAXOS_KIND_TOPIC || !entry->length || *bytes >= entry->length)
+		return all->plain;
+	return topics_last_of_key(all, topic_key((const char *)bytes + 1, *bytes));
 }
 
 /* Does the application of @topic skip a value? Up to @known, only a certain one counts. */

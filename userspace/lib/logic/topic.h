@@ -7,6 +7,9 @@
 
 #define TOPICS_MAX	16384u
 
+/* topics_key() of the values without a topic. */
+#define TOPICS_KEY_NONE	0xcbf29ce484222325ull
+
 /**
  * struct topic - a slot of the table; topics with the same key share it
  * @key: hash of the name, 0 = the slot is free
@@ -37,10 +40,12 @@ struct topics {
 
 void topics_reset(struct topics *all, uint64_t instance);
 void topics_put(struct topics *all, struct topic topic);
-void topics_apply(struct topics *all, const struct paxosnl_entry *entry, const char *kept);
+uint64_t topics_key(const char *topic);
+uint64_t topics_apply(struct topics *all, const struct paxosnl_entry *entry, const char *kept);
 void topics_raise(struct topics *all, const char *topic, uint64_t instance);
 void topics_copy(const struct topics *all, struct topics *copy);
 bool topics_have_other(const struct topics *all, const char *topic, uint64_t known);
 uint64_t topics_last(const struct topics *all, const char *topic);
+uint64_t topics_last_before(const struct topics *all, const struct paxosnl_entry *entry);
 
 #endif /* PAXOSNL_TOPIC_H */

@@ -155,19 +155,27 @@ void store_unlock(int lock)
 	close(lock);
 }
 
-/* Rename @file to @aside if it still is the file that is open as @fd. @how is for flock(). */
+/* Rename @file to @aside if it still is the file that is open as @fd. */
+int store_rename_open(struct store *st, const char *file, const char *aside, int fd)
+{
+	char from[PATH_MAX], to[PATH_MAX];
+	struct stat named, opened;
+
+	if (!stat(store_path(st, file, from), &named) && !fstat(fd, &opened) &&
+	    named.st_ino == opened.st_ino && rename(from, store_path(st, aside, to)))
+		return store_error(st, -errno, "rename", file);
+	return 0;
+}
+
+/* Like store_rename_open(), under the lock of the directory. @how is for flock(). */
 int store_set_damaged(struct store *st, const char *file, const char *aside, int fd, int how)
 {
 	const int lock = store_lock(st, "lock", how);
-	char from[PATH_MAX], to[PATH_MAX];
-	struct stat named, opened;
-	int rc = 0;
+	int rc;
 
 	if (lock < 0)
 		return lock;
-	if (!stat(store_path(st, file, from), &named) && !fstat(fd, &opened) &&
-	    named.st_ino == opened.st_ino && rename(from, store_path(st, aside, to)))
-		rc = store_error(st, -errno, "rename", file);
+	rc = store_rename_open(st, file, aside, fd);
 	store_unlock(lock);
 	return rc;
 }
@@ -215,7 +223,7 @@ int store_find(struct store *st, struct snapshot *s)
 		return nl_errorf(st->nl, -ENODATA, "there is no snapshot in %s", st->dir);
 	if (fd < 0)
 		return store_error(st, -errno, "open", "snapshot");
-	rc = snapshot_open(s, fd) ? : s->durable ? -EBADMSG : 0;
+	rc = snapshot_open(s, fd) ? : s->durable || s->segment ? -EBADMSG : 0;
 	rc = rc ? store_unreadable(st, s, rc) : base_put(st->nl, PAXOS_CMD_BASE_CHECK, st->name, s);
 	if (rc)
 		snapshot_close(s);

@@ -8,9 +8,6 @@
 #include "netlink/watch.h"
 #include "snapshot.h"
 
-/* A step reads at most this many entries, so that its caller can renew locks in between. */
-#define READER_CHUNK	1024
-
 /**
  * struct feed - the arguments of one call of reader_feed()
  * @nl: the handle

@@ -35,7 +35,10 @@ bool remote_is_away(int error)
 	       error == -ECONNRESET || error == -EUSERS || error == -EAGAIN;
 }
 
-/* Like store_find() and its variants. @file is a PAXOS_ACCESS_FILE_*, or 0 for the sessions. */
+/*
+ * Like store_find() and its variants. @file is a PAXOS_ACCESS_FILE_*, 0 for the sessions, or an
+ * instance for a segment.
+ */
 int remote_find(struct store *st, uint32_t op, uint64_t file, struct snapshot *s)
 {
 	struct paxos_access_request request = remote_request(st, op);

@@ -15,6 +15,9 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 #include "snapshot.h"
 
 /* A session in the body. All numbers are big-endian. */
@@ -34,7 +37,7 @@ struct snapshot_session {
 #define REGISTRY_MARK	"registered"
 #define LABEL_MARK	"application"
 
-/* The numbers of &struct topics and &struct registry, big-endian. */
+/* The numbers of &struct topics, &struct registry and &struct kept, big-endian. */
 struct summary {
 	uint64_t unlisted;
 	uint64_t named;
@@ -43,6 +46,10 @@ struct summary {
 	uint64_t retired;
 	uint64_t node;
 	uint64_t seeded;
+	uint64_t has_kept;	/* 0 = the next three are not known */
+	uint64_t last_kept;
+	uint64_t covered;
+	uint64_t former;
 };
 
 /* Records follow the claims, and look like invalid claims, which every release ignores. */
@@ -82,6 +89,19 @@ static void snapshot_sum(uint8_t sum[SNAPSHOT_SUM], const void *bytes, size_t le
 	/* sodium_init() only selects the fastest code for the CPU, so ignore its failure. */
 	(void)!sodium_init();
 	crypto_generichash(sum, SNAPSHOT_SUM, bytes, length, NULL, 0);
+}
+
+/* Readers verify segments at the speed of the log, for which BLAKE2b is too slow. */
+static void snapshot_sum_block(const struct snapshot *s, uint8_t sum[SNAPSHOT_SUM],
+			       const void *bytes, size_t length)
+{
+	XXH128_canonical_t fast;
+
+	if (!s->segment)
+		return snapshot_sum(sum, bytes, length);
+	XXH128_canonicalFromHash(&fast, XXH3_128bits(bytes, length));
+	memset(sum, 0, SNAPSHOT_SUM);
+	memcpy(sum, &fast, sizeof(fast));
 }
 
 int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at)
@@ -153,15 +173,35 @@ static int index_append(struct snapshot *s, const void *bytes, size_t length)
 	return 0;
 }
 
-static int stream_end_block(struct stream *w, size_t length)
+static int snapshot_append_block(struct snapshot *s, uint64_t reserve, const void *bytes,
+				 size_t length)
 {
-	const uint64_t block = (w->at - length) / SNAPSHOT_BLOCK;
 	uint8_t sum[SNAPSHOT_SUM];
 
-	snapshot_sum(sum, w->block, length);
-	return snapshot_check_room(w->s->fd, length, w->reserve) ? :
-	       snapshot_write_block(w->s->fd, w->block, length, block) ? :
-	       index_append(w->s, sum, sizeof(sum));
+	snapshot_sum_block(s, sum, bytes, length);
+	return snapshot_check_room(s->fd, length, reserve) ? :
+	       snapshot_write_block(s->fd, bytes, length, s->index_length / SNAPSHOT_SUM) ? :
+	       index_append(s, sum, sizeof(sum));
+}
+
+/* The body has @body bytes. */
+static int snapshot_append_index(struct snapshot *s, const struct snapshot_trailer *trailer,
+				 uint64_t body)
+{
+	const int rc = index_append(s, trailer, sizeof(*trailer));
+	uint8_t *end = s->index + s->index_length;
+
+	if (rc)
+		return rc;
+	memcpy(end - sizeof(*trailer) + offsetof(struct snapshot_trailer, magic), SNAPSHOT_MAGIC,
+	       sizeof(trailer->magic));
+	snapshot_sum(end - SNAPSHOT_SUM, s->index, s->index_length - SNAPSHOT_SUM);
+	return snapshot_write_at(s->fd, s->index, s->index_length, body);
+}
+
+static int stream_end_block(struct stream *w, size_t length)
+{
+	return snapshot_append_block(w->s, w->reserve, w->block, length);
 }
 
 static ssize_t stream_write(void *cookie, const char *bytes, size_t length)
@@ -271,11 +311,13 @@ static void snapshot_write_summary(struct stream *w, const struct paxosnl_sessio
 {
 	const struct registry *r = sessions_registry(t);
 	const struct topics *all = sessions_topics(t);
+	const struct kept *kept = sessions_kept(t);
 	struct record record = { SUMMARY_MARK };
 
 	record.summary = (struct summary){
 		htobe64(all->unlisted), htobe64(all->named), htobe64(all->plain),
 		htobe64(r->instance), htobe64(r->retired), htobe64(r->node), htobe64(r->seeded),
+		htobe64(1), htobe64(kept->last), htobe64(kept->covered), htobe64(kept->former),
 	};
 	snapshot_write_record(w, &record);
 	snapshot_write_topics(w, all);
@@ -309,12 +351,7 @@ static int snapshot_write_rest(struct stream *w, struct snapshot_trailer *traile
 	rc = s->error;
 	if (!rc && w->at % SNAPSHOT_BLOCK)
 		rc = stream_end_block(w, w->at % SNAPSHOT_BLOCK);
-	rc = rc ? : index_append(s, trailer, sizeof(*trailer));
-	if (rc)
-		return rc;
-	snapshot_sum(s->index + s->index_length - SNAPSHOT_SUM, s->index,
-		     s->index_length - SNAPSHOT_SUM);
-	return snapshot_write_at(s->fd, s->index, s->index_length, w->at);
+	return rc ? : snapshot_append_index(s, trailer, w->at);
 }
 
 /*
@@ -345,7 +382,6 @@ int snapshot_write_leaving(int fd, uint64_t reserve, const struct paxos_base *ba
 
 	if (!w)
 		return -ENOMEM;
-	memcpy(trailer.magic, SNAPSHOT_MAGIC, sizeof(trailer.magic));
 	w->s = &s;
 	w->reserve = reserve;
 	rc = (save ? stream_call(w, "w", save, data) : 0) ? :
@@ -355,19 +391,40 @@ int snapshot_write_leaving(int fd, uint64_t reserve, const struct paxos_base *ba
 	return rc;
 }
 
+/* Write a segment into an empty file. @trailer tells the length of @body. */
+int snapshot_write_segment(int fd, uint64_t reserve, const struct snapshot_trailer *trailer,
+			   const void *body)
+{
+	struct snapshot s = { .fd = fd, .segment = SEGMENT_VALUES };
+	const uint64_t length = be64toh(trailer->state);
+	int rc = snapshot_check_room(fd, length, reserve);
+
+	for (uint64_t at = 0; !rc && at < length; at += SNAPSHOT_BLOCK)
+		rc = snapshot_append_block(&s, 0, (const char *)body + at,
+					   MIN(length - at, SNAPSHOT_BLOCK));
+	rc = rc ? : snapshot_append_index(&s, trailer, length);
+	free(s.index);
+	return rc;
+}
+
 /* Returns the length of the index that ends with this trailer, 0 = the trailer is not valid. */
 static uint64_t snapshot_read_trailer(struct snapshot *s, const struct snapshot_trailer *trailer)
 {
+	const uint64_t flags = be64toh(trailer->flags);
+
 	s->instance = be64toh(trailer->instance);
 	s->state = be64toh(trailer->state);
 	s->sessions = be64toh(trailer->sessions);
 	s->claims = be64toh(trailer->claims);
 	s->horizon = be64toh(trailer->horizon);
-	s->has_state = be64toh(trailer->flags) == SNAPSHOT_HAS_STATE;
-	s->durable = be64toh(trailer->flags) == SNAPSHOT_DURABLE;
+	s->has_state = flags == SNAPSHOT_HAS_STATE;
+	s->durable = flags == SNAPSHOT_DURABLE;
 	if (memcmp(trailer->magic, SNAPSHOT_MAGIC, sizeof(trailer->magic)) ||
-	    be64toh(trailer->flags) > SNAPSHOT_DURABLE || (s->state | s->sessions) >> 56 ||
-	    s->claims >> 48)
+	    flags > SEGMENT_LOST || (s->state | s->sessions) >> 56 || s->claims >> 48)
+		return 0;
+	s->segment = flags >= SEGMENT_VALUES ? (enum segment_kind)flags : 0;
+	s->after = s->segment ? s->horizon : 0;
+	if (s->segment && s->after >= s->instance)
 		return 0;
 	s->body = s->state + s->sessions * sizeof(struct snapshot_session) +
 		  s->claims * sizeof(struct claim_record);
@@ -393,13 +450,24 @@ int snapshot_parse(struct snapshot *s)
 	return 0;
 }
 
-/* Keep only those fields of the base that tell no identity and no incarnation, and set @hash. */
-void snapshot_hide_secrets(struct snapshot *s, uint64_t hash)
+/*
+ * Copy the index, with @hash and those fields of the base that tell no identity and no incarnation.
+ * Returns NULL if there is no memory.
+ */
+uint8_t *snapshot_public_index(const struct snapshot *s, uint64_t hash)
 {
-	struct snapshot_trailer *trailer = (void *)(s->index + s->index_length - sizeof(*trailer));
-	const struct paxos_base all = trailer->base;
+	const struct paxos_base all = *s->base;
+	uint8_t *index = malloc(s->index_length);
+	struct snapshot_trailer *trailer;
 	int i;
 
+	if (!index)
+		return NULL;
+	memcpy(index, s->index, s->index_length);
+	trailer = (void *)(index + s->index_length - sizeof(*trailer));
+	/* The checksums of a segment are not one-way, and cover running hashes. */
+	if (s->segment)
+		memset(index, 0, s->blocks * SNAPSHOT_SUM);
 	memset(&trailer->base, 0, sizeof(trailer->base));
 	trailer->base.hash = htobe64(hash);
 	trailer->base.group = all.group;
@@ -409,7 +477,8 @@ void snapshot_hide_secrets(struct snapshot *s, uint64_t hash)
 		memcpy(trailer->base.change[i].bytes, all.change[i].bytes,
 		       sizeof(struct paxos_wire_change));
 	}
-	snapshot_sum(trailer->checksum, s->index, s->index_length - SNAPSHOT_SUM);
+	snapshot_sum(trailer->checksum, index, s->index_length - SNAPSHOT_SUM);
+	return index;
 }
 
 /* Read the index as if the file had this release's version. */
@@ -533,7 +602,7 @@ bool snapshot_block_is_intact(const struct snapshot *s, uint64_t block, const vo
 {
 	uint8_t sum[SNAPSHOT_SUM];
 
-	snapshot_sum(sum, bytes, snapshot_block_length(s, block));
+	snapshot_sum_block(s, sum, bytes, snapshot_block_length(s, block));
 	return !memcmp(sum, s->index + block * sizeof(sum), sizeof(sum));
 }
 
@@ -608,7 +677,8 @@ static void record_get_label(const struct record *record, struct label *label)
 }
 
 /* Without these records, the table proves nothing up to the snapshot's instance. */
-static void record_import(const struct record *record, struct paxosnl_sessions *t)
+static void record_import(const struct record *record, struct paxosnl_sessions *t,
+			  struct summary *summary)
 {
 	const struct summary *in = &record->summary;
 	struct registry *r = sessions_registry(t);
@@ -616,6 +686,7 @@ static void record_import(const struct record *record, struct paxosnl_sessions *
 	size_t i;
 
 	if (record_is(record, SUMMARY_MARK)) {
+		*summary = *in;
 		all->unlisted = be64toh(in->unlisted);
 		all->named = be64toh(in->named);
 		all->plain = be64toh(in->plain);
@@ -634,8 +705,22 @@ static void record_import(const struct record *record, struct paxosnl_sessions *
 	}
 }
 
+/* The table has its topics and its registry by now. */
+static void summary_import_kept(const struct summary *in, struct paxosnl_sessions *t)
+{
+	struct kept *kept = sessions_kept(t);
+
+	kept_estimate(kept, sessions_topics(t), sessions_registry(t));
+	if (!in->has_kept)
+		return;
+	kept->last = be64toh(in->last_kept);
+	kept->covered = be64toh(in->covered);
+	kept->former = be64toh(in->former);
+}
+
 static int snapshot_claims_cb(FILE *file, void *t)
 {
+	struct summary summary = { .has_kept = 0 };
 	union {
 		struct claim_record claim;
 		struct record record;
@@ -643,9 +728,10 @@ static int snapshot_claims_cb(FILE *file, void *t)
 	int rc = 0;
 
 	while (!rc && fread(&in, sizeof(in), 1, file)) {
-		record_import(&in.record, t);
+		record_import(&in.record, t, &summary);
 		rc = claims_import(sessions_claims(t), &in.claim);
 	}
+	summary_import_kept(&summary, t);
 	return rc;
 }
 

@@ -18,9 +18,16 @@
 #define SNAPSHOT_MAGIC		"paxossn1"	/* the last character is the version */
 #define SNAPSHOT_VERSION	1
 #define SNAPSHOT_BLOCK		(256 * 1024)	/* bytes per block; each block has a checksum */
-#define SNAPSHOT_SUM		32		/* bytes of a checksum (BLAKE2b) */
+#define SNAPSHOT_SUM		32		/* bytes of a checksum */
 #define SNAPSHOT_HAS_STATE	1
 #define SNAPSHOT_DURABLE	2
+
+/* Further values of &snapshot_trailer.flags, see segment.h. */
+enum segment_kind {
+	SEGMENT_VALUES = 3,
+	SEGMENT_DISCARDED,	/* a tombstone: the values were never kept, or were given up */
+	SEGMENT_LOST,		/* a tombstone: no member has them any more */
+};
 
 /**
  * struct snapshot_trailer - the end of a snapshot; numbers are big-endian
@@ -30,7 +37,8 @@
  * @sessions: number of sessions
  * @claims: number of claims for locks, and of the records that follow them
  * @horizon: a value can begin a session only if its sequence is above this number
- * @flags: SNAPSHOT_HAS_STATE; SNAPSHOT_DURABLE in the file "durable"; 0 = it has only sessions
+ * @flags: SNAPSHOT_HAS_STATE; SNAPSHOT_DURABLE in the file "durable"; 0 = it has only sessions; or
+ *	an enum segment_kind
  * @magic: SNAPSHOT_MAGIC
  * @checksum: checksum of the index (see below), from its first byte up to this field
  *
@@ -65,6 +73,8 @@ struct snapshot_trailer {
  * @horizon: as in the trailer
  * @has_state: the snapshot contains the state of an application
  * @durable: it contains none, but a service on this host has flushed one, see durable.c
+ * @segment: the kind of a segment, 0 = it is none
+ * @after: the range of a segment begins above this instance; the trailer has it as the horizon
  * @body: length of the body in bytes
  * @blocks: number of blocks of the body
  * @error: negative errno from reading or writing a block, 0 = none; -EBADMSG means damage
@@ -86,6 +96,8 @@ struct snapshot {
 	uint64_t horizon;
 	bool has_state;
 	bool durable;
+	enum segment_kind segment;
+	uint64_t after;
 	uint64_t body;
 	uint64_t blocks;
 	int error;
@@ -107,11 +119,13 @@ struct snapshot {
 					 const struct paxosnl_sessions *t,
 					 const struct label *label, paxosnl_state_cb save,
 					 void *data);
+[[nodiscard]] int snapshot_write_segment(int fd, uint64_t reserve,
+					 const struct snapshot_trailer *trailer, const void *body);
 [[nodiscard]] int snapshot_check_room(int fd, uint64_t bytes, uint64_t reserve);
 [[nodiscard]] int snapshot_write_at(int fd, const void *bytes, size_t length, uint64_t at);
 [[nodiscard]] int snapshot_write_block(int fd, const void *bytes, size_t length, uint64_t block);
 [[nodiscard]] int snapshot_parse(struct snapshot *s);
-void snapshot_hide_secrets(struct snapshot *s, uint64_t hash);
+uint8_t *snapshot_public_index(const struct snapshot *s, uint64_t hash);
 [[nodiscard]] int snapshot_open(struct snapshot *s, int fd);
 [[nodiscard]] int snapshot_open_part(struct snapshot *s, int fd, uint64_t offset, uint64_t size);
 uint64_t snapshot_peek(int fd);
@@ -198,6 +212,7 @@ int store_find_sessions(struct store *st, struct snapshot *s);
 					const struct paxosnl_sessions *t,
 					const struct label *label);
 [[nodiscard]] int store_save_sessions(struct store *st, const struct paxosnl_sessions *t);
+[[nodiscard]] int store_rename_open(struct store *st, const char *file, const char *aside, int fd);
 [[nodiscard]] int store_set_damaged(struct store *st, const char *file, const char *aside, int fd,
 				    int how);
 int store_unreadable(struct store *st, const struct snapshot *s, int error);
@@ -386,6 +401,9 @@ int remote_begin_saving(struct store *st);
 bool remote_is_saving(struct store *st);
 
 /* feed.c: the log after a snapshot */
+
+/* A step reads at most this many entries, so that its caller can renew locks in between. */
+#define READER_CHUNK	1024
 
 /* Its arguments are the last instance that a program has read, and the last one before the gap. */
 #define READER_LOST \

@@ -5,10 +5,9 @@
 
 #include "driver/writer.h"
 #include "latency.h"
+#include "logic/kept.h"
 #include "observe.h"
 #include "schedule.h"
-
-#define BENCH_TOPIC	"paxosctl-bench"
 
 struct bench;
 

@@ -143,6 +143,17 @@ static bool helper_keeps_side(struct helper *h, const struct trim_view *v)
 	return !paxosnl_group_get(h->st.nl, h->st.name, &g) && !source_may_send(h->st.nl->standing);
 }
 
+static int helper_trim_by_plan(struct helper *h, struct snapshot *s, const struct trim_plan *plan)
+{
+	const uint32_t policy = h->st.group.trim_policy;
+	struct store *st = &h->st;
+	const int rc = (policy == PAXOS_TRIM_AUTO ? spill_values(st, plan->limit, true) : 0) ? :
+		       plan_prepare(st, s, plan) ? :
+		       paxosnl_group_trim(st->nl, st->name, plan->limit, false);
+
+	return rc || policy != PAXOS_TRIM_KEEP ? rc : spill_discard(st, plan->limit);
+}
+
 static void helper_follow_plan(struct helper *h, const struct trim_view *v, struct snapshot *s,
 			       const struct trim_wish *wish)
 {
@@ -158,8 +169,7 @@ static void helper_follow_plan(struct helper *h, const struct trim_view *v, stru
 	if ((plan.passes && helper_carries(h, v)) || plan.limit <= v->trim ||
 	    helper_keeps_side(h, v))
 		return;
-	rc = plan_prepare(&h->st, s, &plan) ? :
-	     paxosnl_group_trim(h->st.nl, h->st.name, plan.limit, false);
+	rc = helper_trim_by_plan(h, s, &plan);
 	if (rc && rc != -EBUSY)
 		helper_complain(h, TROUBLE_TRIM, "trim the log");
 	if (!rc) {

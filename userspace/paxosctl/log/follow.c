@@ -16,6 +16,10 @@
 
 #define FOLLOW_BARRIER	1000u	/* longest wait for a leader's answer in ms */
 #define FOLLOW_IDLE	3000u	/* ms without news until the next look at the node's state */
+#define FOLLOW_HOLE	200	/* ms between two looks for a segment that the node lacks */
+
+/* Marks the origin of the log in &follow.start. */
+#define FOLLOW_ORIGIN	(1ull << 63)
 
 #define FOLLOW_GO_ON \
 	"; read the missing values on a node that has them, or go on without them by giving \"from %" \
@@ -30,7 +34,10 @@
  * @ctl: the context
  * @group: name of the group
  * @next: the next instance to read
- * @from: the first instance to print, 0 = the first one that is available on this node
+ * @from: the first instance to print, 0 = that of the oldest value on this node
+ * @ends: the command ends after the instance @end
+ * @end: see @ends
+ * @timeout: with @ends, the longest wait in ms
  * @explicit: selects what happens if @next is trimmed: true = follow_trimmed() decides, false = the
  *	trimmed instances are skipped silently
  * @left: number of values still to print; used only if @limited is set
@@ -38,6 +45,9 @@
  * @trimmed: if @next is trimmed, the last trimmed instance, otherwise 0
  * @more: the kernel announced new instances
  * @sessions: session table, used to detect repeated values; NULL if the user gave "raw"
+ * @backlog: the values between @next and the trim point
+ * @st: the node, for @backlog
+ * @stops: the last value from @backlog has ended the command
  * @confused: @sessions refused an entry
  * @multiline: instance of a value that cannot be printed because of a line break, 0 = none
  * @topic: print the values with this topic, NULL = those without a topic
@@ -52,7 +62,9 @@
  *	first lost one. 0 = none is lost.
  * @resume: the user's "from", which counts only if the state file's position is trimmed or lost
  * @topic_hash: hash of the topic of the state file, 0 = not known
- * @start: the first instance for a state file whose reader has passed none yet, 0 = any
+ * @start: the first instance for a state file whose reader has passed none yet, 0 = any. After that,
+ *	the file has the origin of the log in its place, with FOLLOW_ORIGIN.
+ * @origin: that value for this log, 0 = not known
  * @caught_up: the command has read all of the log once
  * @matched: a value has had the topic, or an earlier run has used it
  * @others: the command has read a value of any topic
@@ -63,12 +75,18 @@ struct follow {
 	const char *group;
 	uint64_t next;
 	uint64_t from;
+	bool ends;
+	uint64_t end;
+	uint32_t timeout;
 	bool explicit;
 	uint64_t left;
 	bool limited;
 	uint64_t trimmed;
 	bool more;
 	struct paxosnl_sessions *sessions;
+	struct backlog backlog;
+	struct store st;
+	bool stops;
 	bool confused;
 	uint64_t multiline;
 	const char *topic;
@@ -83,6 +101,7 @@ struct follow {
 	uint64_t resume;
 	uint64_t topic_hash;
 	uint64_t start;
+	uint64_t origin;
 	bool caught_up;
 	bool matched;
 	bool others;
@@ -102,25 +121,21 @@ static bool follow_would_split(const struct print *p, const struct paxosnl_entry
 }
 
 /*
- * Prints the entry if it is a value that the user wants to see. Returns true if the entry was
- * printed.
+ * Prints the entry if it is a value that the user wants to see, and no duplicate. Returns true if
+ * the entry was printed.
  */
-static bool follow_print(struct follow *follow, const struct paxosnl_entry *entry)
+static bool follow_print(struct follow *follow, const struct paxosnl_entry *entry, bool applied)
 {
-	struct paxosnl_delivery delivery = { PAXOSNL_DELIVER };
 	struct print *p = &follow->ctl->print;
 	char topic[PAXOSNL_NAME_MAX + 1];
 	struct paxosnl_entry value;
 	const bool matches = entry_has_topic(entry, follow->topic, &value, topic);
-	bool wanted;
+	const bool wanted = applied && matches;
 
 	follow->matched |= matches;
 	follow->others |= entry->kind == PAXOS_KIND_VALUE || entry->kind == PAXOS_KIND_TOPIC;
-	follow->confused = follow->sessions &&
-			   paxosnl_sessions_feed(follow->sessions, entry, &delivery);
-	if (follow->confused || entry->instance < follow->from)
+	if (entry->instance < follow->from)
 		return false;
-	wanted = delivery.verdict == PAXOSNL_DELIVER && matches;
 	if (wanted && follow_would_split(p, &value)) {
 		follow->multiline = entry->instance;
 		return false;
@@ -157,11 +172,24 @@ static int follow_keep_position(struct follow *follow)
 		return fail("cannot write the result: %s", strerror(errno));
 	follow->printed = false;
 	follow->kept = follow->passed;
+	follow->start = follow->origin ? : follow->start;
 	return position_write(&follow->file, first);
+}
+
+/* Returns true to stop reading. */
+static bool follow_take(struct follow *follow, const struct paxosnl_entry *entry, bool applied)
+{
+	if (follow->ends && entry->instance > follow->end)
+		return true;
+	if (!follow_print(follow, entry, applied))
+		return follow->multiline;
+	/* Stop after a failed write, because further lines would leave a gap in the output. */
+	return ferror(follow->ctl->print.file) || (follow->limited && !--follow->left);
 }
 
 static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 {
+	struct paxosnl_delivery delivery = { PAXOSNL_DELIVER };
 	struct follow *follow = data;
 
 	if (entry->trimmed >= follow->next) {
@@ -173,6 +201,9 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 			fail("warning: instances %" PRIu64 " to %" PRIu64
 			     " were trimmed before they could be read", follow->next,
 			     entry->trimmed);
+		else
+			note(follow->ctl, "beginning at instance %" PRIu64
+			     ", because the log is trimmed", entry->trimmed + 1);
 		follow->next = entry->trimmed + 1;
 	}
 	if (!entry->instance)
@@ -191,10 +222,19 @@ static int follow_entry_cb(const struct paxosnl_entry *entry, void *data)
 	follow->explicit = true;
 	follow->from = follow->from ? : entry->instance;
 	follow->foreign = entry->instance == follow->passed && entry->hash != follow->hash;
-	if (follow->foreign || !follow_print(follow, entry))
-		return follow->foreign || follow->confused || follow->multiline;
-	/* Stop after a failed write, because further lines would leave a gap in the output. */
-	return ferror(follow->ctl->print.file) || (follow->limited && !--follow->left);
+	follow->confused = !follow->foreign && follow->sessions &&
+			   paxosnl_sessions_feed(follow->sessions, entry, &delivery);
+	return follow->foreign || follow->confused ||
+	       follow_take(follow, entry, delivery.verdict == PAXOSNL_DELIVER);
+}
+
+static int follow_kept_cb(const struct paxosnl_entry *entry, void *data)
+{
+	struct follow *follow = data;
+
+	follow->from = follow->from ? : entry->instance;
+	follow->stops = follow_take(follow, entry, true);
+	return follow->stops;
 }
 
 /* The instances from @follow->from to just below @next are gone. Does the user skip them? */
@@ -210,60 +250,159 @@ static bool follow_skips(struct follow *follow, uint64_t next)
 	return true;
 }
 
-/*
- * Called if the next instance to read is trimmed. Unless the output is raw, load the sessions from
- * the snapshot, and continue after it. Fail if this would skip an instance that the user wants.
- */
-static int follow_trimmed(struct follow *follow)
+/* Get the instance up to which the user has, or does not want, the values. */
+static uint64_t follow_position(const struct follow *follow)
 {
-	const uint64_t wanted = follow->from ? MAX(follow->next, follow->from) : 0;
-	const uint64_t trimmed = follow->trimmed, missed = wanted ? : follow->next;
-	struct ctl *ctl = follow->ctl;
+	return MAX(MAX(follow->next, follow->from) - 1, follow->passed);
+}
 
-	follow->trimmed = 0;
-	follow->next = trimmed + 1;
-	if (follow->sessions) {
-		if (paxosnl_sessions_load(ctl->nl, follow->group, follow->sessions)) {
-			fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
-			note(ctl, FOLLOW_RAW);
-			return EXIT_REFUSED;
-		}
-		follow->next = paxosnl_sessions_next(follow->sessions);
-		if (!wanted && follow->caught_up)
-			fail("warning: instances %" PRIu64 " to %" PRIu64
-			     " were trimmed before they could be read", missed, follow->next - 1);
-		else if (!wanted)
-			note(ctl, "beginning at instance %" PRIu64 ", because the log is trimmed",
-			     follow->next);
-		if (!wanted || wanted >= follow->next || follow_skips(follow, follow->next))
-			return EXIT_DONE;
-	}
-	if (missed <= trimmed)
+/* Values above @position are gone, and the output can go on at @next. Returns an exit code. */
+static int follow_gone(struct follow *follow, uint64_t position, uint64_t trim, uint64_t next)
+{
+	if (follow_skips(follow, next))
+		return EXIT_DONE;
+	if (position < trim)
 		fail("instance %" PRIu64 " is trimmed on this node: its log begins at instance %"
-		     PRIu64 FOLLOW_GO_ON, missed, trimmed + 1, follow->next);
+		     PRIu64 FOLLOW_GO_ON "%s", position + 1, MIN(trim + 1, next), next,
+		     position ? "" : " or \"from oldest\"");
 	else
 		fail("duplicates cannot be recognised before instance %" PRIu64
-		     ", which follows the snapshot" FOLLOW_GO_ON "; " FOLLOW_RAW,
-		     follow->next, follow->next);
+		     ", which follows the snapshot" FOLLOW_GO_ON "; " FOLLOW_RAW, next, next);
 	return EXIT_REFUSED;
 }
 
-static int follow_lost(struct follow *follow)
+/* A recovery has kept the log up to @kept, and it goes on at @next. Returns an exit code. */
+static int follow_lost(struct follow *follow, uint64_t kept, uint64_t next)
 {
-	const uint64_t next = follow->lost;
-
 	follow->lost = 0;
 	if (follow_skips(follow, next))
 		return EXIT_DONE;
 	fail("log of \"%s\": " READER_LOST "; to go on with the new values, give \"from %" PRIu64
-	     "\"", follow->group, follow->from - 1, follow->next - 1, next);
+	     "\"", follow->group, follow_position(follow), kept, next);
 	return EXIT_REFUSED;
+}
+
+/* Like follow_lost(), if the recoveries in @log have lost the position. */
+static int follow_check_lost(struct follow *follow, const struct paxos_channel_journal *log)
+{
+	const uint64_t position = follow_position(follow);
+
+	for (int i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
+		if (position > log->kept[i] && position + 1 < log->recovery[i])
+			return follow_lost(follow, log->kept[i], log->recovery[i]);
+	return EXIT_DONE;
 }
 
 static int follow_refuse_file(const struct follow *follow)
 {
 	return fail("\"%s\" belongs to another log, or only one of its readers is root: name another state file",
 		    follow->file.path);
+}
+
+/*
+ * Called if the next instance to read is trimmed. Unless the output is raw, load the sessions from
+ * the snapshot, and begin the backlog that leads there. Returns an exit code.
+ */
+static int follow_trimmed(struct follow *follow)
+{
+	const uint64_t position = follow_position(follow), trim = follow->trimmed;
+	const struct backlog_reader reader = {
+		.topic = follow->topic ? : "",
+		.have = position,
+		.hash = position == follow->passed ? follow->hash : 0,
+		.from_oldest = !follow->from,
+	};
+	struct ctl *ctl = follow->ctl;
+	struct paxosnl_sessions *t;
+	int rc;
+
+	follow->trimmed = 0;
+	if (!follow->sessions)
+		return follow_gone(follow, position, trim, trim + 1);
+	if (paxosnl_sessions_open(&t, 1))
+		return fail("out of memory");
+	sessions_reset(t, follow->next - 1, 0);
+	if (paxosnl_sessions_load(ctl->nl, follow->group, t) ||
+	    store_init(&follow->st, ctl->nl, follow->group)) {
+		paxosnl_sessions_close(t);
+		fail_kernel(ctl->nl, "log of \"%s\"", follow->group);
+		note(ctl, FOLLOW_RAW);
+		return EXIT_REFUSED;
+	}
+	rc = backlog_begin(&follow->backlog, &follow->st, t, &reader);
+	if (rc == -ESTALE)
+		return follow_check_lost(follow, &follow->backlog.all.log);
+	return rc ? fail_kernel(ctl->nl, "log of \"%s\"", follow->group) : EXIT_DONE;
+}
+
+static void follow_end_backlog(struct follow *follow)
+{
+	paxosnl_sessions_close(follow->sessions);
+	follow->sessions = backlog_finish(&follow->backlog);
+	follow->next = paxosnl_sessions_next(follow->sessions);
+	follow->matched |= topics_last(sessions_topics(follow->sessions), follow->topic ? : "") > 0;
+	if (follow->from)
+		return;
+	follow->from = follow->next;
+	note(follow->ctl, "beginning at instance %" PRIu64 ", because the log is trimmed",
+	     follow->next);
+}
+
+/* The node lacks a segment since the time *@since, 0 = just now. Returns an exit code. */
+static int follow_await_segment(struct follow *follow, uint64_t *since)
+{
+	struct ctl *ctl = follow->ctl;
+
+	if (follow->ends && *since && now_ms() - *since >= follow->timeout) {
+		fail("log of \"%s\": %s (see \"paxosctl group health %s\")", follow->group,
+		     paxosnl_error(ctl->nl), follow->group);
+		return EXIT_UNKNOWN;
+	}
+	if (!*since)
+		note(ctl, "waiting: %s", paxosnl_error(ctl->nl));
+	*since = *since ? : now_ms();
+	stop_wait(-1, FOLLOW_HOLE);
+	return store_update(&follow->st) ? fail_kernel(ctl->nl, "log of \"%s\"", follow->group) :
+					   EXIT_DONE;
+}
+
+static int follow_refuse_multiline(const struct follow *follow)
+{
+	return fail("the value at instance %" PRIu64
+		    " has a line break, so it would look like several values: run the command with -j, which prints each value in base64%s",
+		    follow->multiline,
+		    *follow->file.path ? "; with \"count 1\", that run passes only this value" : "");
+}
+
+/* Prints the backlog, if there is one. Returns an exit code, or -1 to continue. */
+static int follow_read_backlog(struct follow *follow)
+{
+	struct backlog *b = &follow->backlog;
+	uint64_t since = 0, scanned;
+	int rc = EXIT_DONE, step;
+
+	while (b->sessions && !rc && !follow->stops && !stop_asked()) {
+		scanned = b->scanned;
+		step = backlog_step(b, follow_kept_cb, follow);
+		since = b->scanned == scanned ? since : 0;
+		if (follow_keep_position(follow))
+			return EXIT_USAGE;
+		if (!step) {
+			follow_end_backlog(follow);
+		} else if (step == -ENODATA) {
+			rc = stop_unread(follow->ctl) ? -1 : follow_await_segment(follow, &since);
+		} else if (step == -ERANGE) {
+			backlog_close(b);
+			rc = follow_gone(follow, b->reader.have, follow->st.group.trim, b->gone + 1);
+		} else if (step == -ESTALE && *follow->file.path) {
+			rc = follow_refuse_file(follow);
+		} else if (step < 0) {
+			rc = fail_kernel(follow->ctl->nl, "log of \"%s\"", follow->group);
+		}
+	}
+	if (follow->multiline)
+		return follow_refuse_multiline(follow);
+	return rc > 0 ? rc : b->sessions ? EXIT_DONE : -1;
 }
 
 /* Prints all decided instances. Returns an exit code, or -1 to continue. */
@@ -285,22 +424,20 @@ static int follow_read(struct follow *follow)
 		if (follow->foreign)
 			return follow_refuse_file(follow);
 		if (follow->multiline)
-			return fail("the value at instance %" PRIu64
-				    " has a line break, so it would look like several values: run the command with -j, which prints each value in base64%s",
-				    follow->multiline,
-				    *follow->file.path ?
-				    "; with \"count 1\", that run passes only this value" : "");
-		again = follow->lost || follow->trimmed;
-		if (again) {
-			rc = follow->lost ? follow_lost(follow) : follow_trimmed(follow);
-			if (rc)
-				return rc;
-		}
+			return follow_refuse_multiline(follow);
 		if (follow->confused)
 			return fail("log of \"%s\": %s", follow->group,
 				    paxosnl_sessions_error(follow->sessions));
-		if (rc)
+		again = follow->lost || follow->trimmed;
+		if (!again && rc)
 			return EXIT_DONE;
+		rc = follow->lost ? follow_lost(follow, follow->next - 1, follow->lost) :
+		     follow->trimmed ? follow_trimmed(follow) : EXIT_DONE;
+		if (rc)
+			return rc;
+		rc = follow_read_backlog(follow);
+		if (rc >= 0)
+			return rc;
 	} while ((again || follow->next != before) && !stop_asked());
 	return -1;
 }
@@ -406,12 +543,35 @@ static int follow_confirm(struct follow *follow)
 	return -1;
 }
 
+/*
+ * The hash of a trimmed position may be gone, so tell a state file of another log by the origin.
+ * Returns an exit code.
+ */
+static int follow_check_file(struct follow *follow)
+{
+	struct paxos_channel_journal log;
+
+	if (follow->file.fd < 0 || follow->origin ||
+	    watch_journal(follow->ctl->nl, follow->group, &log) || !log.origin)
+		return EXIT_DONE;
+	follow->origin = log.origin | FOLLOW_ORIGIN;
+	if (follow->start & FOLLOW_ORIGIN && follow->start != follow->origin)
+		return follow_refuse_file(follow);
+	if (!follow->ends || follow->passed <= follow->end)
+		return EXIT_DONE;
+	return log_was_recovered(follow->ctl, follow->group) ? follow_check_lost(follow, &log) :
+							       follow_refuse_file(follow);
+}
+
 static int follow_run(struct follow *follow)
 {
 	int rc;
 
 	stop_after_writes();
 	while (!stop_asked()) {
+		rc = follow_check_file(follow);
+		if (rc)
+			return rc;
 		rc = follow_read(follow);
 		if (rc >= 0)
 			return rc;
@@ -420,6 +580,8 @@ static int follow_run(struct follow *follow)
 		if (!follow->caught_up)
 			follow_note_topic(follow);
 		follow->caught_up = true;
+		if (follow->ends && follow->next > follow->end)
+			return EXIT_DONE;
 		rc = follow->next <= follow->passed && !follow->recovered ?
 		     follow_confirm(follow) : -1;
 		if (rc < 0 && !stop_asked())
@@ -447,12 +609,13 @@ static int follow_open(struct follow *follow)
 	if (follow->passed) {
 		follow->resume = follow->from;
 		follow->from = follow->passed + 1;
+	} else if (!follow->from && !(follow->start & FOLLOW_ORIGIN)) {
+		follow->from = follow->start;
 	}
-	follow->from = follow->from ? : follow->start;
 	return EXIT_DONE;
 }
 
-static int follow_begin(struct follow *follow, bool once)
+static int follow_begin(struct follow *follow, bool once, bool oldest)
 {
 	struct ctl *ctl = follow->ctl;
 	struct paxosnl_group group;
@@ -465,28 +628,37 @@ static int follow_begin(struct follow *follow, bool once)
 	follow->next = follow->from && !once ? follow->from : 1;
 	follow->explicit = follow->from || once;
 	follow->limited = follow->left;
-	if (follow->from && !paxosnl_group_get(ctl->nl, follow->group, &group) &&
+	if (follow->from && !follow->ends && !paxosnl_group_get(ctl->nl, follow->group, &group) &&
 	    group.prefix < (follow->passed ? : follow->from))
 		note(ctl, "waiting for instance %" PRIu64
 		     ": \"%s\" is decided up to instance %" PRIu64,
 		     follow->from, follow->group, group.prefix);
+	if (once && !oldest && !follow->from)
+		follow->from = 1;
 	if (once && paxosnl_sessions_open(&follow->sessions, 1))
 		return fail("out of memory");
-	rc = follow_listen(follow) ? : follow_run(follow);
+	rc = follow_listen(follow);
+	if (!rc && follow->ends)
+		rc = log_sync(ctl, follow->group, follow->timeout, "", &follow->end);
+	rc = rc ? : follow_run(follow);
+	backlog_close(&follow->backlog);
 	paxosnl_sessions_close(follow->sessions);
 	return rc;
 }
 
 int log_follow(struct ctl *ctl, int argc, char **argv)
 {
-	struct follow follow = { .ctl = ctl, .file.fd = -1 };
+	struct follow follow = { .ctl = ctl, .file.fd = -1, .timeout = BARRIER_TIMEOUT };
 	const struct position_field fields[] = {
 		{ "instance", &follow.passed }, { "hash", &follow.hash },
 	}, notes[] = {
 		{ "topic", &follow.topic_hash }, { "start", &follow.start }, { NULL },
 	};
-	bool once = false, raw = false;
+	bool once = false, raw = false, oldest = false;
 	struct arg args[] = {
+		{ "timeout", ARG_MS, &follow.timeout, false, 1, UINT32_MAX },
+		{ "to end", ARG_FLAG, &follow.ends },
+		{ "from oldest", ARG_FLAG, &oldest },
 		{ "from", ARG_U64, &follow.from, false, 1, UINT64_MAX - 65536 },
 		{ "count", ARG_U64, &follow.left, false, 1, UINT64_MAX },
 		{ "once", ARG_FLAG, &once },
@@ -505,10 +677,14 @@ int log_follow(struct ctl *ctl, int argc, char **argv)
 	if (!rc && raw && (once || *follow.file.path))
 		rc = fail("\"raw\" prints duplicates, so it excludes \"%s\": leave out one of them",
 			  once ? "once" : "state");
+	if (!rc && oldest && follow.from)
+		rc = fail("\"from\" is given twice");
+	if (!rc && args[0].seen && !follow.ends)
+		rc = fail("\"timeout\" limits the waits of \"to end\": give both, or neither");
 	rc = rc ? : ctl_open_group(ctl, follow.group);
 	if (!rc && *follow.file.path)
 		rc = follow_open(&follow);
-	rc = rc ? : follow_begin(&follow, !raw);
+	rc = rc ? : follow_begin(&follow, !raw, oldest);
 	if (follow.file.fd >= 0 && position_flush(&follow.file) && !rc)
 		rc = EXIT_USAGE;
 	position_close(&follow.file);

@@ -14,7 +14,6 @@
 #include "log.h"
 #include "trim/trim.h"
 
-#define BARRIER_TIMEOUT	10000u	/* milliseconds */
 
 #define SHOW_STALE	"add \"stale\" to see this node's log, which may be out of date"
 
@@ -160,8 +159,8 @@ static void log_note_end(struct ctl *ctl, const char *name)
 }
 
 /* Wait until this node has all that was decided before. @remedy ends the error after a timeout. */
-static int log_sync(struct ctl *ctl, const char *group, uint32_t timeout, const char *remedy,
-		    uint64_t *instance)
+int log_sync(struct ctl *ctl, const char *group, uint32_t timeout, const char *remedy,
+	     uint64_t *instance)
 {
 	const int rc = watch_sync(ctl->nl, group, timeout, instance);
 
@@ -226,6 +225,7 @@ static int log_trim(struct ctl *ctl, int argc, char **argv)
 {
 	const char *group;
 	bool force = false;
+	struct store st;
 	uint64_t to = 0;
 	struct arg args[] = {
 		{ "to", ARG_U64, &to, true, 1, UINT64_MAX },
@@ -243,6 +243,8 @@ static int log_trim(struct ctl *ctl, int argc, char **argv)
 	if (paxosnl_group_trim(ctl->nl, group, to, force))
 		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"",
 				   group);
+	if (store_init(&st, ctl->nl, group) || spill_discard(&st, to))
+		return fail_kernel(ctl->nl, "cannot delete the kept values of \"%s\"", group);
 	return EXIT_DONE;
 }
 
@@ -278,9 +280,11 @@ static const struct command commands[] = {
 	  "show GROUP [ from N ] [ to N ] [ stale | timeout MS ]\n"
 	  "       Print the current log. stale: print this node's log, even without a quorum." },
 	{ "follow", log_follow,
-	  "follow GROUP [ topic NAME ] [ from N ] [ count N ] [ numbered ]\n"
+	  "follow GROUP [ topic NAME ] [ from { N | oldest } ] [ count N ]\n"
+	  "                           [ to end [ timeout MS ] ] [ numbered ]\n"
 	  "                           [ raw | [ once ] [ state FILE ] ]\n"
-	  "       Print each value once, and wait for more. raw: also print duplicates." },
+	  "       Print each value once, and wait for more. raw: also print duplicates.\n"
+	  "       to end: stop after the values that were decided when the command began." },
 	{ "append", log_append,
 	  "append GROUP [ topic NAME ] [ state FILE [ growing ] ]\n"
 	  "                           [ from LINE ] [ timeout MS ] -\n"

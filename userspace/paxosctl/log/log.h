@@ -101,6 +101,10 @@ int log_follow(struct ctl *ctl, int argc, char **argv);
 #define NO_LEADER \
 	"there is no leader, or it reaches no quorum (see \"paxosctl group health %s\")"
 
+#define BARRIER_TIMEOUT	10000u	/* milliseconds */
+
+int log_sync(struct ctl *ctl, const char *group, uint32_t timeout, const char *remedy,
+	     uint64_t *instance);
 bool log_was_recovered(struct ctl *ctl, const char *group);
 void log_print(struct ctl *ctl, const struct paxosnl_entry *entry);
 int do_log(struct ctl *ctl, int argc, char **argv);

@@ -49,7 +49,10 @@ static int trim_by_rule(struct store *st, uint64_t to)
 	if (plan.limit < to)
 		plan_explain(st, &v, &s, &plan);
 	snapshot_close(&s);
-	return plan.limit < to ? -EBUSY : paxosnl_group_trim(st->nl, st->name, to, true);
+	if (plan.limit < to)
+		return -EBUSY;
+	return (v.policy == PAXOS_TRIM_AUTO ? spill_values(st, to, true) : 0) ? :
+	       paxosnl_group_trim(st->nl, st->name, to, true);
 }
 
 static int trim_node(struct store *st, struct store *source, uint64_t to)

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <linux/sockios.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
@@ -20,6 +21,7 @@
 #include "netlink/nl.h"
 #include "service.h"
 #include "snapshot/condition.h"
+#include "snapshot/segment.h"
 #include "socket.h"
 #include "types/digest.h"
 
@@ -42,6 +44,8 @@ _Static_assert(WAITS_MAX + CONDITIONS_MAX < CONNECTIONS_USER, "requests that end
  * @process: pidfd of the process that has connected, -1 = not known
  * @request: what the peer has sent
  * @st: the group and its directory
+ * @segments: for PAXOS_ACCESS_FIND_SEGMENT, its segments
+ * @origin: likewise, its identity before any recovery
  */
 struct peer {
 	int fd;
@@ -50,6 +54,8 @@ struct peer {
 	int process;
 	struct paxos_access_request request;
 	struct store st;
+	struct segments segments;
+	uint8_t origin[16];
 };
 
 /* The answer_*() functions return 0 if they have replied, and otherwise the error for the reply. */
@@ -184,23 +190,58 @@ static int peer_look(struct peer *p)
 	return 0;
 }
 
-static void peer_send_blocks(struct peer *p, struct snapshot *s)
+static uint64_t mask_hash(uint64_t hash, const void *origin)
+{
+	return paxos_digest_mask(origin, hash);
+}
+
+/* Returns a positive errno, as the peer gets it. */
+static uint32_t peer_read_block(struct peer *p, const struct snapshot *s, uint64_t n)
+{
+	const int rc = snapshot_read_block(s, s->fd, n, block);
+
+	if (rc && s->segment)
+		segment_unreadable(&p->segments, s, rc);
+	else if (rc && p->request.op == PAXOS_ACCESS_FIND && !s->durable)
+		store_unreadable(&p->st, s, rc);
+	else if (s->segment)
+		segment_mask_block(block, snapshot_block_length(s, n), mask_hash, p->origin);
+	return (uint32_t)-rc;
+}
+
+static void peer_send_blocks(struct peer *p, const struct snapshot *s)
 {
 	uint32_t error = 0;
 	uint64_t n;
 
 	while (!error && !peer_receive(p, &n, sizeof(n)) && n < s->blocks) {
-		error = (uint32_t)-snapshot_read_block(s, s->fd, n, block);
-		if (error && p->request.op == PAXOS_ACCESS_FIND && !s->durable)
-			store_unreadable(&p->st, s, -(int)error);
+		error = peer_read_block(p, s, n);
 		if (!peer_send(p, &error, sizeof(error)) ||
 		    (!error && !peer_send(p, block, snapshot_block_length(s, n))))
 			return;
 	}
 }
 
+/* A hole gives ENXIO, because ENOENT would tell the peer that the group is gone. */
+static int peer_find_segment(struct peer *p, struct snapshot *s)
+{
+	struct paxos_base base;
+	int rc = base_get(p->st.nl, p->st.name, p->st.group.prefix, &base);
+
+	if (rc)
+		return rc == -ERANGE ? -EAGAIN : rc;
+	memcpy(p->origin, base.origin, sizeof(p->origin));
+	rc = segments_open(&p->segments, &p->st);
+	if (rc)
+		return rc;
+	rc = segment_find(&p->segments, p->request.instance, s);
+	return rc == -ENOENT ? -ENXIO : rc;
+}
+
 static int peer_find(struct peer *p, struct snapshot *s)
 {
+	if (p->request.op == PAXOS_ACCESS_FIND_SEGMENT)
+		return peer_find_segment(p, s);
 	if (p->request.op != PAXOS_ACCESS_FIND)
 		return store_find_sessions(&p->st, s);
 	if (p->request.instance == PAXOS_ACCESS_FILE_NEWEST)
@@ -212,15 +253,18 @@ static int peer_find(struct peer *p, struct snapshot *s)
 
 static int answer_find(struct peer *p)
 {
-	struct snapshot s;
+	struct snapshot s __attribute__((cleanup(snapshot_close))) = { .fd = -1 };
 	const int rc = peer_find(p, &s);
+	uint8_t *index;
 
 	if (rc)
 		return rc;
-	snapshot_hide_secrets(&s, paxos_digest_mask(s.base->origin, be64toh(s.base->hash)));
-	if (peer_accept(p, s.index_length) && peer_send(p, s.index, s.index_length))
+	index = snapshot_public_index(&s, paxos_digest_mask(s.base->origin, be64toh(s.base->hash)));
+	if (!index)
+		return nl_error(p->st.nl, -ENOMEM, NULL);
+	if (peer_accept(p, s.index_length) && peer_send(p, index, s.index_length))
 		peer_send_blocks(p, &s);
-	snapshot_close(&s);
+	free(index);
 	return 0;
 }
 
@@ -547,6 +591,7 @@ static int answer_request(struct peer *p)
 		return answer_channel(p);
 	case PAXOS_ACCESS_FIND:
 	case PAXOS_ACCESS_FIND_SESSIONS:
+	case PAXOS_ACCESS_FIND_SEGMENT:
 		return peer_look(p) ? : answer_find(p);
 	case PAXOS_ACCESS_SAVE:
 	case PAXOS_ACCESS_SAVE_AS:
@@ -597,7 +642,8 @@ void answer_connection(int fd, const char *name, enum socket_kind kind, unsigned
 	if (p.request.version != PAXOS_ACCESS_VERSION)
 		return peer_fail(&p, -EPROTONOSUPPORT, false,
 				 "the service is older than the library: upgrade and restart it");
-	if (kind == SOCKET_READ && p.request.op > PAXOS_ACCESS_FIND_SESSIONS)
+	if (kind == SOCKET_READ && p.request.op > PAXOS_ACCESS_FIND_SESSIONS &&
+	    p.request.op != PAXOS_ACCESS_FIND_SEGMENT)
 		return peer_fail(&p, -EPERM, true, "this socket is for reading only");
 	rc = module_is_loaded() ? paxosnl_open(&p.st.nl) : -ENOENT;
 	if (rc)

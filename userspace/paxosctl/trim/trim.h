@@ -41,6 +41,13 @@ const char *plan_explain(struct store *st, const struct trim_view *v, struct sna
 bool store_refuses(int error);
 [[nodiscard]] int snapshot_cover(struct ctl *ctl, const char *name, uint64_t to);
 
+/* spill.c */
+
+int spill_first_sessions(struct store *st, struct paxosnl_sessions **tp);
+uint64_t spill_reserve(const struct store *st);
+[[nodiscard]] int spill_values(struct store *st, uint64_t to, bool trims);
+[[nodiscard]] int spill_discard(struct store *st, uint64_t to);
+
 /* holdings.c */
 
 void holdings_share(void);

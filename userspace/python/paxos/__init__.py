@@ -6,11 +6,11 @@ Log blocks, and AsyncLog has the same methods for asyncio. See api/python.rst in
 from ._aio import AsyncLock, AsyncLog
 from ._blocking import Lock, Log
 from ._errors import Error, Failed, LockLost, NoResult, NotKnown, Refused
-from ._types import (ALL_TOPICS, Application, Claim, Entry, File, Health, Info, Position,
+from ._types import (ALL_TOPICS, OLDEST, Application, Claim, Entry, File, Health, Info, Position,
                      Receipt, ScrubPlan, ScrubResult, StateMachine)
 
 __all__ = [
     'ALL_TOPICS', 'Application', 'AsyncLock', 'AsyncLog', 'Claim', 'Entry', 'Error', 'Failed',
-    'File', 'Health', 'Info', 'Lock', 'LockLost', 'Log', 'NoResult', 'NotKnown', 'Position',
-    'Receipt', 'Refused', 'ScrubPlan', 'ScrubResult', 'StateMachine',
+    'File', 'Health', 'Info', 'Lock', 'LockLost', 'Log', 'NoResult', 'NotKnown', 'OLDEST',
+    'Position', 'Receipt', 'Refused', 'ScrubPlan', 'ScrubResult', 'StateMachine',
 ]

@@ -7,6 +7,7 @@ from enum import IntEnum
 from typing import Any, BinaryIO, NamedTuple
 
 ALL_TOPICS = '*'
+OLDEST = 2**64 - 1
 File = BinaryIO
 
 
@@ -94,7 +95,7 @@ class Application(ABC):
 
     #: None = only the values without a topic; ALL_TOPICS = all values
     topic: str | None = None
-    #: the first instance to get; 0 = the oldest one that the node has
+    #: the first instance to get; 0 = the whole log; OLDEST = the oldest value that the node has
     start: int = 0
 
     @abstractmethod
