@@ -305,8 +305,9 @@ static bool is_settled(struct sim *sim)
 
 	if (rot_unhealed(sim))
 		return false;
+	/* A learner may join after the faults, and needs the same time to hear from each member. */
 	if (sim_is_stuck(sim))
-		return sim->now > sim->end + 5000000;
+		return sim->now > max(sim->end, 1000 * (uint64_t)sim->plan.join) + 5000000;
 	for (i = 0; i < sim->n_nodes; i++)
 		if ((sim->node[i].core.state < PAXOS_STATE_VOTING && sim_can_rejoin(sim)) ||
 		    (sim->node[i].core.log.prefix != sim->node[0].core.log.prefix &&
