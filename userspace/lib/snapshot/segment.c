@@ -15,7 +15,6 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/param.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "netlink/access.h"
@@ -45,7 +44,7 @@ void segments_close(struct segments *all)
 /* Keep others from changing the segments until segments_close(). Readers take no lock. */
 int segments_lock(struct segments *all)
 {
-	const int lock = all->lock >= 0 ? all->lock : store_lock(all->st, "segments", LOCK_EX);
+	const int lock = all->lock >= 0 ? all->lock : store_lock(all->st, SEGMENT_LOCK, LOCK_EX);
 
 	all->lock = MAX(lock, -1);
 	return MIN(lock, 0);
@@ -177,25 +176,55 @@ int segments_reach(struct segments *all, uint64_t *instance, uint64_t enough, bo
 	return rc == -ENOENT ? 0 : rc;
 }
 
-static int segment_list_add(struct segment_list *list, const struct snapshot *s)
+static int segment_list_add(struct segments *all, struct segment_list *list,
+			    const struct segment_info *item)
 {
 	struct segment_info *items = list->items;
-	struct stat file;
 
-	if (fstat(s->fd, &file))
-		return -errno;
 	if (powerof2(list->count))
 		items = reallocarray(items, MAX(2 * list->count, 1), sizeof(*items));
 	if (!items)
-		return -ENOMEM;
+		return nl_error(all->st->nl, -ENOMEM, NULL);
 	list->items = items;
-	items[list->count++] = (struct segment_info){
-		.after = s->after,
-		.last = s->instance,
-		.bytes = howmany((uint64_t)file.st_size, 4096) * 4096,
-		.kind = s->segment,
-	};
+	items[list->count++] = *item;
 	return 0;
+}
+
+static int segment_list_read(struct segments *all, struct segment_list *list,
+			     const struct dirent *entry)
+{
+	struct snapshot s __attribute__((cleanup(snapshot_close)));
+	const int rc = segment_open(all, entry->d_name, &s);
+
+	if (rc)
+		return rc == -ENOENT || rc == -ESTALE ? 0 : rc;
+	return segment_list_add(all, list, &(struct segment_info){
+		.after = s.after,
+		.last = s.instance,
+		.bytes = howmany(s.body + s.index_length, 4096) * 4096,
+		.kind = s.segment,
+		.inode = entry->d_ino,
+	});
+}
+
+static int segment_info_locate(const void *instance, const void *item)
+{
+	const uint64_t number = *(const uint64_t *)instance;
+	const struct segment_info *info = item;
+
+	return (number > info->last) - (number <= info->after);
+}
+
+/* Get the item that describes the file @entry, NULL = none. */
+static const struct segment_info *segment_list_recall(const struct segment_list *list,
+						      const struct dirent *entry)
+{
+	const uint64_t number = strtoull(entry->d_name + strlen(SEGMENT_PREFIX), NULL, 10);
+	const struct segment_info *item = NULL;
+
+	if (list->count)
+		item = bsearch(&number, list->items, list->count, sizeof(*item), segment_info_locate);
+	return item && item->inode == entry->d_ino ? item : NULL;
 }
 
 static int segment_info_compare(const void *left, const void *right)
@@ -205,12 +234,12 @@ static int segment_info_compare(const void *left, const void *right)
 	return (a->after > b->after) - (a->after < b->after);
 }
 
-/* This opens each segment. The caller frees @list, also after an error. */
-int segments_list(struct segments *all, struct segment_list *list)
+/* Like segments_list(), but open only the files that @old, an earlier list of this log, lacks. */
+int segments_relist(struct segments *all, const struct segment_list *old, struct segment_list *list)
 {
 	DIR *dir = opendir(all->st->dir);
+	const struct segment_info *known;
 	const struct dirent *file;
-	struct snapshot s;
 	int rc = 0;
 
 	*list = (struct segment_list){ .items = NULL };
@@ -219,11 +248,8 @@ int segments_list(struct segments *all, struct segment_list *list)
 	for (errno = 0; !rc && (file = readdir(dir)); errno = 0) {
 		if (strncmp(file->d_name, SEGMENT_PREFIX, strlen(SEGMENT_PREFIX)))
 			continue;
-		rc = segment_open(all, file->d_name, &s);
-		if (!rc && (rc = segment_list_add(list, &s)))
-			store_error(all->st, rc, "read", file->d_name);
-		rc = rc == -ENOENT || rc == -ESTALE ? 0 : rc;
-		snapshot_close(&s);
+		known = segment_list_recall(old, file);
+		rc = known ? segment_list_add(all, list, known) : segment_list_read(all, list, file);
 	}
 	if (!rc && errno)
 		rc = store_error(all->st, -errno, "read", "");
@@ -231,6 +257,12 @@ int segments_list(struct segments *all, struct segment_list *list)
 	if (list->count)
 		qsort(list->items, list->count, sizeof(*list->items), segment_info_compare);
 	return rc;
+}
+
+/* This opens each segment. The caller frees @list, also after an error. */
+int segments_list(struct segments *all, struct segment_list *list)
+{
+	return segments_relist(all, &(struct segment_list){ .items = NULL }, list);
 }
 
 void segment_list_free(struct segment_list *list)

@@ -13,6 +13,7 @@
 
 #define SEGMENT_PREFIX		"segment."
 #define SEGMENT_DAMAGED_PREFIX	"damaged." SEGMENT_PREFIX
+#define SEGMENT_LOCK		"segments"
 #define SEGMENT_NAME_MAX	48
 
 /* The most bytes of records in one segment. This bounds the search for a value within it. */
@@ -62,12 +63,14 @@ struct segments {
  * @last: &snapshot.instance
  * @bytes: the disk space that it takes
  * @kind: &snapshot.segment
+ * @inode: of the file
  */
 struct segment_info {
 	uint64_t after;
 	uint64_t last;
 	uint64_t bytes;
 	enum segment_kind kind;
+	uint64_t inode;
 };
 
 /**
@@ -118,6 +121,8 @@ int segment_find(struct segments *all, uint64_t instance, struct snapshot *s);
 int segment_unreadable(struct segments *all, const struct snapshot *s, int error);
 int segments_reach(struct segments *all, uint64_t *instance, uint64_t enough, bool tombstones);
 int segments_list(struct segments *all, struct segment_list *list);
+int segments_relist(struct segments *all, const struct segment_list *old,
+		    struct segment_list *list);
 void segment_list_free(struct segment_list *list);
 
 /* segment_write.c: changing them; the caller of each function holds segments_lock() */

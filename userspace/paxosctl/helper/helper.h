@@ -4,6 +4,7 @@
 #define PAXOSCTL_HELPER_H
 
 #include "scrub/files.h"
+#include "snapshot/segment.h"
 #include "trim/auto.h"
 #include "trim/trim.h"
 #include "util/report.h"
@@ -35,6 +36,16 @@ struct scrubber {
 	pid_t pid;			/* of the child that has @job */
 };
 
+/* The node's segments, as of the last helper_take_inventory(). */
+struct inventory {
+	struct segment_list list;
+	uint64_t bytes;			/* the disk space that they take */
+	uint64_t changes;		/* rises whenever @list may have changed */
+	uint64_t lineage;		/* of the log's end when @list was made */
+	struct timespec changed;	/* the directory's time of change, likewise */
+	bool is_settled;		/* two listings have seen that time */
+};
+
 /* A run of "snapshot run". Times are in ms. */
 struct helper {
 	struct ctl *ctl;
@@ -45,6 +56,7 @@ struct helper {
 	struct rebuild_status shown;	/* as health has it */
 	struct child child;
 	struct scrubber scrubber;
+	struct inventory inventory;
 	uint64_t kept;			/* the entries after this instance are kept, 0 = none */
 	int keeping;			/* by this lock */
 	int errors[PAXOS_NODE_MAX];	/* the last one of each source is not printed again */
@@ -99,6 +111,10 @@ void helper_release(struct helper *h);
 
 void helper_search(struct helper *h, bool round);
 void helper_trim(struct helper *h, bool round);
+
+/* inventory.c */
+
+bool helper_take_inventory(struct helper *h);
 
 /* scrub.c */
 
