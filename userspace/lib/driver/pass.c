@@ -53,6 +53,14 @@ static bool pass_has_backlog(const struct reader *r, const struct snapshot *s,
 		kept_omitted(kept, sessions_topics(t), topic) <= reader_position(r));
 }
 
+/* Segments may end at the trim point, and only earlier sessions can read the log from there. */
+static bool pass_has_earlier(struct reader *r, const struct snapshot *later)
+{
+	struct snapshot s __attribute__((cleanup(snapshot_close)));
+
+	return !store_find_sessions(&r->st, &s) && s.instance < later->instance;
+}
+
 static bool pass_to(struct reader *r, struct snapshot *s)
 {
 	const uint64_t at = reader_position(r);
@@ -70,8 +78,9 @@ static bool pass_to(struct reader *r, struct snapshot *s)
 	}
 	passes = passes && !r->missed && (at || pass_may_start_empty(r)) &&
 		 (!reader_is_ahead(r) || sessions_registry(t)->retired <= at);
-	if (passes && last > at)
+	if (passes && last > at && !pass_has_earlier(r, s))
 		return !pass_begin_backlog(r, t);
+	passes = passes && last <= at;
 	paxosnl_sessions_close(passes ? r->sessions : t);
 	if (!passes)
 		return false;
