@@ -68,7 +68,7 @@ $(O)/args: LDLIBS += -Wl,--wrap=access_choose
 wrap = $(foreach f,$(1),-Wl,--wrap=$(f))
 $(O)/config: LDLIBS += $(call wrap,key_read getpwnam getgrnam)
 $(O)/socket: LDLIBS += $(call wrap,module_is_loaded paxosnl_open paxosnl_group_get \
-	paxosnl_entry_dump base_get base_put access_send)
+	paxosnl_entry_dump base_get base_put access_send watch_journal)
 
 $(O)/kv $(O)/etcd $(O)/protobuf $(O)/kv.a: CPPFLAGS += -I$(KV) -I$(O)/kv.o $(llhttp_flags)
 $(O)/kv: LDLIBS += $(call wrap,clock_now random_id password_hash)

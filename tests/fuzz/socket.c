@@ -69,6 +69,13 @@ int __wrap_paxosnl_entry_dump(struct paxosnl *nl, const char *name, uint64_t fro
 	return rc;
 }
 
+int __wrap_watch_journal(struct paxosnl *nl, const char *name, struct paxos_channel_journal *journal)
+{
+	(void)nl, (void)name;
+	*journal = (struct paxos_channel_journal){ .origin = 1 };
+	return 0;
+}
+
 int __wrap_base_get(struct paxosnl *nl, const char *name, uint64_t instance,
 		    struct paxos_base *base)
 {

@@ -23,6 +23,7 @@
 #include "driver/expirer.h"
 #include "netlink/nl.h"
 #include "tap.h"
+#include "trim/trim.h"
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"
 #pragma GCC diagnostic ignored "-Wunused-parameter"
@@ -448,6 +449,13 @@ static struct paxosnl_log *at(int node)
 	return here->log;
 }
 
+static void reopen(int node)
+{
+	paxosnl_log_close(at(node));
+	check(!paxosnl_log_open(&here->log, "g"));
+	paxosnl_log_set_timeout(here->log, 3 * TTL);
+}
+
 static void end(void)
 {
 	int i;
@@ -508,10 +516,19 @@ static void pass(int64_t time, unsigned int programs, unsigned int candidates)
 	}
 }
 
+/* As after "log trim", no segment has the values. */
+static void discard_upto(uint64_t instance)
+{
+	struct store st;
+
+	trim = instance;
+	check(!store_init(&st, at(2)->nl, "g") && !spill_discard(&st, instance));
+}
+
 static void trim_all(void)
 {
 	check(!paxosnl_snapshot_save(at(2)->nl, "g", decided, NULL, NULL));
-	trim = decided;
+	discard_upto(decided);
 }
 
 /* Values */
@@ -741,7 +758,10 @@ static void application_never_misses_a_trimmed_value_silently(void)
 	check(!paxosnl_log_flush(at(0)));
 	check(paxosnl_log_sync(follow(0, NULL, 2)) == PAXOSNL_FAILED && errno == ERANGE);
 	check(!paxosnl_log_sync(follow(1, NULL, 4)) && !strcmp(applied, "d"));
-	check(!paxosnl_log_sync(follow(2, NULL, 0)) && !strcmp(applied, "cd"));
+	check(paxosnl_log_sync(follow(2, NULL, 0)) == PAXOSNL_FAILED && errno == ERANGE);
+	check(!*applied && strstr(paxosnl_log_error(at(2)), "to 3 or to PAXOSNL_FROM_OLDEST"));
+	reopen(2);
+	check(!paxosnl_log_sync(follow(2, NULL, PAXOSNL_FROM_OLDEST)) && !strcmp(applied, "cd"));
 	check(!paxosnl_log_append(at(1), NULL, "e", 1, NULL));
 	check(!paxosnl_snapshot_save(at(1)->nl, "g", decided, NULL, NULL));
 	trim = decided;
@@ -753,7 +773,7 @@ static void application_that_began_after_a_trim_misses_no_value(void)
 	begin();
 	check(!paxosnl_log_append(at(0), NULL, "a", 1, NULL));
 	trim_all();
-	check(!paxosnl_log_sync(follow(1, NULL, 0)));
+	check(!paxosnl_log_sync(follow(1, NULL, PAXOSNL_FROM_OLDEST)));
 	check(!paxosnl_log_append(at(0), NULL, "b", 1, NULL));
 	trim_all();
 	check(paxosnl_log_sync(at(1)) == PAXOSNL_FAILED && errno == ERANGE);
@@ -861,9 +881,7 @@ static struct sum *serve(int node, struct paxosnl_service service, const struct 
 {
 	const struct sum stored = from ? *from : (struct sum){ NULL };
 
-	paxosnl_log_close(at(node));
-	check(!paxosnl_log_open(&here->log, "g"));
-	paxosnl_log_set_timeout(here->log, 3 * TTL);
+	reopen(node);
 	sums[node] = (struct sum){ here->log, stored.total, 0, stored.instance, stored.hash };
 	service.instance = stored.instance;
 	service.hash = stored.hash;
@@ -1521,7 +1539,7 @@ static void snapshot_without_topics_proves_nothing(void)
 	sessions_reset(t, decided, 0);
 	check(!store_save(&st, t, NULL, NULL, NULL));
 	paxosnl_sessions_close(t);
-	trim = decided;
+	discard_upto(decided);
 	check(sum_from_start("b") < 0 && sum_from_start(NULL) < 0);
 	check(!paxosnl_log_append(at(2), "a", "1", 1, NULL));
 	trim_all();
@@ -1667,6 +1685,120 @@ static void running_application_registers_again_after_a_retirement(void)
 	check(!registry_read(at(2)->nl, "g", &registry) && !registry.instance);
 	check(!paxosnl_log_sync(at(0)) && at(0)->reader->saved == 3);
 	check(!registry_read(at(2)->nl, "g", &registry) && registry.instance == 3);
+}
+
+/* Segments */
+
+/* More values than one step of a backlog delivers. */
+#define BACKLOG	(2 * READER_CHUNK + 100)
+
+/* Trim as the helper does under "trim auto". */
+static void spill_all(void)
+{
+	struct store st;
+
+	check(!store_init(&st, at(2)->nl, "g") && !spill_values(&st, decided, true));
+	check(!paxosnl_snapshot_save(at(2)->nl, "g", decided, NULL, NULL));
+	trim = decided;
+}
+
+static void begin_with_backlog(void)
+{
+	begin();
+	policy = PAXOS_TRIM_AUTO;
+	for (uint64_t i = 1; i <= BACKLOG; i++)
+		decide_bytes(PAXOS_KIND_VALUE, 5, i, "1");
+	spill_all();
+}
+
+static void barrier_waits_for_the_backlog(void)
+{
+	begin_with_backlog();
+	check(!paxosnl_log_sync(follow(1, NULL, 0)) && strlen(applied) == BACKLOG);
+	decide(entries[1]);
+	append_each(0, "2");
+	check(!paxosnl_log_sync(at(1)) && !strcmp(applied + BACKLOG, "2"));
+}
+
+static void new_application_starts_from_the_first_value(void)
+{
+	uint64_t result;
+	struct sum *a;
+
+	begin_with_backlog();
+	a = serve(0, saver, NULL);
+	check(!paxosnl_log_execute(at(0), NULL, "2", 1, &result, NULL) && result == BACKLOG + 2);
+	check(!a->loads && a->applies == BACKLOG + 1 && !paxosnl_log_save(at(0)));
+	a = serve(1, saver, NULL);
+	check(!paxosnl_log_sync(at(1)) && a->loads == 1 && a->total == BACKLOG + 2);
+}
+
+/* Returns when the service of @node has got a part of the backlog. */
+static struct sum *serve_a_part(int node, struct paxosnl_service service)
+{
+	struct sum *a = serve(node, service, NULL);
+
+	while (!a->applies)
+		check(reader_step(at(node)->reader) > 0);
+	check(a->applies < BACKLOG && a->instance == a->applies);
+	check(a->hash == entries[a->instance].hash);
+	return a;
+}
+
+static void service_resumes_within_the_segments(void)
+{
+	const struct paxosnl_service stateless = { sizeof(stateless), .apply = sum_apply };
+	const struct paxosnl_service services[] = { stateless, loader };
+	struct sum *a, stored;
+	uint64_t lineage;
+
+	for (size_t i = 0; i < ARRAY_SIZE(services); i++) {
+		begin_with_backlog();
+		stored = *serve_a_part(1, services[i]);
+		lineage = paxosnl_log_lineage(at(1));
+		a = serve(1, services[i], &stored);
+		check(!paxosnl_log_set_lineage(at(1), lineage) && !paxosnl_log_sync(at(1)));
+		check(a->total == BACKLOG && a->applies == BACKLOG - stored.applies);
+		stored.hash++;
+		a = serve(1, services[i], &stored);
+		check(!paxosnl_log_set_lineage(at(1), lineage));
+		check(is_stale(1) && !a->applies);
+	}
+}
+
+/* The sessions are not known for an instance within the segments. */
+static void save_is_refused_during_a_backlog(void)
+{
+	struct sum *a;
+
+	begin_with_backlog();
+	a = serve_a_part(1, saver);
+	check(reader_save(at(1)->reader) == -ENODATA);
+	check(!paxosnl_log_sync(at(1)) && a->total == BACKLOG && !paxosnl_log_save(at(1)));
+	a = serve(0, loader, NULL);
+	check(!paxosnl_log_sync(at(0)) && a->loads == 1 && a->total == BACKLOG);
+}
+
+static void reader_waits_until_a_hole_is_filled(void)
+{
+	begin_with_backlog();
+	check(!system("cd \"$PAXOS_STATE_DIR\"/g.node1 && mv segment.* .."));
+	check(paxosnl_log_sync(follow(1, NULL, 0)) == PAXOSNL_NOT_KNOWN && !*applied);
+	check(strstr(paxosnl_log_stalled(at(1)), "has yet to fetch"));
+	check(!system("cd \"$PAXOS_STATE_DIR\" && mv segment.* g.node1"));
+	check(!paxosnl_log_sync(at(1)) && strlen(applied) == BACKLOG);
+}
+
+static void trim_during_a_backlog_loses_nothing(void)
+{
+	struct sum *a;
+
+	begin_with_backlog();
+	a = serve_a_part(1, loader);
+	append_each(0, "2");
+	spill_all();
+	append_each(0, "3");
+	check(!paxosnl_log_sync(at(1)) && a->total == BACKLOG + 5 && a->applies == BACKLOG + 2);
 }
 
 /* Fork */
@@ -1825,12 +1957,6 @@ static void closed_handle_releases_its_locks(void)
 	join(0, "x");
 	paxosnl_log_close(at(0));
 	check(!paxosnl_log_open(&here->log, "g") && claims_are(2, ""));
-}
-
-static void reopen(int node)
-{
-	paxosnl_log_close(at(node));
-	check(!paxosnl_log_open(&here->log, "g"));
 }
 
 static void close_flushes_values_before_it_releases_locks(void)
@@ -2534,6 +2660,12 @@ static void run_all(void)
 	run(state_without_a_label_lets_another_application_register);
 	run(first_of_two_applications_gets_the_group);
 	run(running_application_registers_again_after_a_retirement);
+	run(barrier_waits_for_the_backlog);
+	run(new_application_starts_from_the_first_value);
+	run(service_resumes_within_the_segments);
+	run(save_is_refused_during_a_backlog);
+	run(reader_waits_until_a_hole_is_filled);
+	run(trim_during_a_backlog_loses_nothing);
 	run(handle_belongs_to_its_first_user_after_fork);
 	run(child_saves_although_a_save_stays_in_the_parent);
 	run(queue_is_fair_and_tokens_are_instances);

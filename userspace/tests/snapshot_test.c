@@ -77,6 +77,12 @@ int __wrap_paxosnl_member_dump(struct paxosnl *h, const char *name, paxosnl_memb
 	return 0;
 }
 
+int __wrap_watch_journal(struct paxosnl *h, const char *name, struct paxos_channel_journal *journal)
+{
+	*journal = (struct paxos_channel_journal){ .origin = 1u + group.identity[0] };
+	return 0;
+}
+
 int __wrap_base_get(struct paxosnl *h, const char *name, uint64_t instance, struct paxos_base *base)
 {
 	*base = (struct paxos_base){ .instance = instance, .identity = { group.identity[0] } };
@@ -211,7 +217,7 @@ static int load(FILE *file, void *data)
 }
 
 static const struct paxosnl_application application = { apply, save, load };
-static const struct paxosnl_application stateless = { apply };
+static const struct paxosnl_application stateless = { apply, .from = PAXOSNL_FROM_OLDEST };
 
 static int catch_up(struct reader *r)
 {
@@ -318,7 +324,8 @@ static void reader_saves_at_a_quarter_and_loads_after_a_gap(void)
 	fill(26);
 	syncs = 0;
 	check(!catch_up(r) && saved() == 26 && syncs == 2);
-	fill(30);
+	fill(29);
+	value(7, 1);
 	group.trim = 30;
 	check(catch_up(r) == -ENODATA && reader_instance(r) == 26);
 	group.trim = 0;
