@@ -275,10 +275,11 @@ static enum audit_action begin_scrub(struct audit *a, const struct audit_view *v
 {
 	a->has_ended_wait = audit_is_settled(a, v) ||
 			    v->now >= a->waits_since + time_for_results(a);
-	if (a->has_ended_wait)
+	if (a->has_ended_wait || a->is_requested)
 		a->waits_since = v->now;
 	if (a->is_requested) {
 		a->compared = 0;
+		a->may_repeat = true;
 		a->compared_from = a->latest ? a->latest->instance + (r != a->latest) : 0;
 	}
 	a->joined = r;
@@ -532,13 +533,21 @@ static enum audit_action submit(uint8_t value[AUDIT_SIZE], struct message m)
 	return AUDIT_SUBMIT;
 }
 
+/* A server that was busy owes another round only to the one that has asked for this round. */
+static bool request_lacks_server(const struct audit *a, const struct audit_view *v)
+{
+	const struct round *r = a->joined;
+
+	return a->may_repeat && r && r->has_own && r->busy & audit_uncompared(a, v);
+}
+
 /* If the log takes no ASK, a server still scrubs its own file. */
 static enum audit_action ask(struct audit *a, const struct audit_view *v, uint8_t value[AUDIT_SIZE])
 {
 	const bool is_urgent = a->wanted_at && v->now >= a->wanted_at;
 	const bool needs_scrub = is_urgent || is_turn(a, v, v->interval);
-	const bool needs_round = (a->is_new && v->interval) ||
-				 (a->owed & v->members && is_turn(a, v, 0));
+	const bool lacks_round = a->owed & v->members || request_lacks_server(a, v);
+	const bool needs_round = (a->is_new && v->interval) || (lacks_round && is_turn(a, v, 0));
 
 	if (a->is_scrubbing)
 		return AUDIT_NOTHING;
@@ -551,6 +560,7 @@ static enum audit_action ask(struct audit *a, const struct audit_view *v, uint8_
 	if (a->latest && !is_complete(a, v, a->latest))
 		return AUDIT_NOTHING;
 	a->asked_at = v->now;
+	a->may_repeat = false;
 	return submit(value, (struct message){ v->node, ASK, is_urgent ? IS_URGENT : 0 });
 }
 

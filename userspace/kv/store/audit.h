@@ -75,6 +75,7 @@ struct audit {
 	uint64_t differing;
 	uint64_t compared;	/* the nodes whose digests were compared since the last request */
 	uint64_t compared_from;	/* earlier rounds have begun before that request */
+	bool may_repeat;	/* the last request may ask for one more round */
 	bool is_outvoted;
 	uint64_t agreed_at;
 	struct difference difference;	/* the caller stores it, and sets it before audit_begin() */

@@ -37,6 +37,7 @@ static struct {
 	uint64_t recovery;
 	bool lacks_quorum;
 	unsigned int loss;	/* percent of the values */
+	unsigned int delay;	/* percent of the values that wait for another tick */
 	unsigned int most_rebuilding;
 } world;
 
@@ -153,6 +154,11 @@ static void tick(struct host *h)
 		act(h, action);
 }
 
+static bool is_delayed(void)
+{
+	return world.delay && (unsigned int)random() % 100 < world.delay;
+}
+
 /* The values of one tick reach the log together, so their senders do not know of each other. */
 static void pass(uint64_t time)
 {
@@ -166,7 +172,7 @@ static void pass(uint64_t time)
 			if (h->is_up)
 				tick(h);
 		for_each_host(h) {
-			if (h->value[0] && !world.lacks_quorum) {
+			if (h->value[0] && !world.lacks_quorum && !is_delayed()) {
 				if ((unsigned int)random() % 100 >= world.loss)
 					append(h->value);
 				h->value[0] = 0;
@@ -285,6 +291,43 @@ static void e20_a_server_without_a_quorum_scrubs_and_compares_later(void)
 	world.lacks_quorum = false;
 	pass(10 * SECOND);
 	check(h[1].audit.is_outvoted);
+}
+
+/* Pass the time until a server would report the result of its request. */
+static void await_result(struct host *h)
+{
+	unsigned int ended_waits;
+
+	while (h->audit.is_requested)
+		pass(TICK);
+	ended_waits = h->ended_waits;
+	while (!is_settled(h) && h->ended_waits == ended_waits)
+		pass(TICK);
+}
+
+/* The servers begin their first rounds at about the same time, so one may be busy in any. */
+static void e21_a_request_amid_other_rounds_compares_all_servers(void)
+{
+	struct host *h;
+
+	for (unsigned int seed = 1; seed <= 20000; seed++) {
+		srandom(seed);
+		begin(3, HOUR);
+		world.delay = 30;
+		for_each_host(h) {
+			h->scrub_time = TICK * (1 + (uint64_t)random() % 3);
+			h->replays = true;
+		}
+		for_each_host(h) {
+			h->replays = false;
+			pass(TICK * ((uint64_t)random() % 3));
+		}
+		pass(TICK * ((uint64_t)random() % 12));
+		h = world.hosts + 1 + random() % 3;
+		request(h);
+		await_result(h);
+		check(!uncompared(h));
+	}
 }
 
 static void e21_no_earlier_comparison_answers_a_request(void)
@@ -1269,6 +1312,7 @@ int main(void)
 	run(e20_the_next_round_ends_the_wait_for_a_silent_server);
 	run(e20_an_early_round_does_not_settle_a_comparison);
 	run(e20_a_server_without_a_quorum_scrubs_and_compares_later);
+	run(e21_a_request_amid_other_rounds_compares_all_servers);
 	run(e21_no_earlier_comparison_answers_a_request);
 	run(e21_a_lost_ask_does_not_end_the_comparisons);
 	run(e21_a_request_waits_for_a_busy_server);
