@@ -281,7 +281,8 @@ typedef void (*paxosnl_done_cb)(const struct paxosnl_receipt *receipt, void *dat
  * When this call returns, the handle's application (see paxosnl_log_follow()) may not have the
  * value yet. paxosnl_log_sync() waits until the application has the value.
  *
- * Return: the status of the receipt.
+ * Return: the status of the receipt. PAXOSNL_REFUSED with EDQUOT means that the group has no room
+ * to keep the value, see "kept-size" in paxosctl(8). The value is then not submitted.
  */
 enum paxosnl_status paxosnl_log_append(struct paxosnl_log *log, const char *topic,
 				       const void *value, size_t length,
@@ -300,7 +301,8 @@ enum paxosnl_status paxosnl_log_append(struct paxosnl_log *log, const char *topi
  * The value is only queued. The next time that the handle runs, it sends all queued values.
  *
  * Return: PAXOSNL_OK; PAXOSNL_FAILED; or PAXOSNL_REFUSED with EAGAIN if the limit PAXOSNL_IN_FLIGHT
- * is reached. After EAGAIN, call paxosnl_log_run() and try again.
+ * is reached. After EAGAIN, call paxosnl_log_run() and try again. EDQUOT is as in
+ * paxosnl_log_append(), and the values that were queued before go on.
  */
 enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topic,
 				       const void *value, size_t length, paxosnl_done_cb done,

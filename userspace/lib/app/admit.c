@@ -43,6 +43,7 @@ int admit_begin(struct paxosnl_log *log)
 	if (!log->admission)
 		writer_init(&a->writer, log->nl, log->group, log->values.timeout);
 	log->admission = a;
+	log->values.gate.own = log->reader->label.topic;
 	log->look_at = 0;
 	admit_hold(log, true);
 	return 0;

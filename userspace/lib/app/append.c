@@ -20,6 +20,21 @@ void log_keep_failure(const struct paxosnl_receipt *receipt, void *data)
 		failure_set(&log->unflushed, receipt->status, receipt->error, "%s", receipt->why);
 }
 
+static __attribute__((noinline))
+enum paxosnl_status log_not_added(struct paxosnl_log *log, int error)
+{
+	char why[2 * SUMMARY_TEXT];
+
+	if (error == -EMSGSIZE)
+		return log_fail(log, EMSGSIZE, "the value and its topic exceed 32768 bytes");
+	if (error != -EAGAIN && error != -EDQUOT)
+		return log_fail(log, -error, NULL);
+	failure_set(&log->last, PAXOSNL_REFUSED, -error, "%s",
+		    error == -EAGAIN ? "too many values are in flight" :
+				       gate_explain(&log->values.gate, log->group, why));
+	return log_return(log, &log->last);
+}
+
 enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topic,
 				       const void *value, size_t length, paxosnl_done_cb done,
 				       void *data)
@@ -40,12 +55,7 @@ enum paxosnl_status paxosnl_log_submit(struct paxosnl_log *log, const char *topi
 	if (log->values.held)
 		log->look_at = 0;
 	log_arm(log);
-	if (rc == -EMSGSIZE)
-		return log_fail(log, EMSGSIZE, "the value and its topic exceed 32768 bytes");
-	if (rc != -EAGAIN)
-		return rc ? log_fail(log, -rc, NULL) : PAXOSNL_OK;
-	failure_set(&log->last, PAXOSNL_REFUSED, EAGAIN, "too many values are in flight");
-	return log_return(log, &log->last);
+	return rc ? log_not_added(log, rc) : PAXOSNL_OK;
 }
 
 /*

@@ -77,6 +77,7 @@ static bool log_step_reader(struct paxosnl_log *log)
 	}
 	if (r->broken && !log->gave_up) {
 		log->gave_up = true;
+		log->values.gate.own = NULL;
 		locks_give_up(log);
 		log->reports_from = 0;
 		log->reports_at = 0;

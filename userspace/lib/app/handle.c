@@ -180,6 +180,7 @@ void paxosnl_log_close(struct paxosnl_log *log)
 	admit_free(log);
 	reader_close(log->reader);
 	log->reader = NULL;
+	log->values.gate.own = NULL;
 	while ((b = log->barriers)) {
 		log->barriers = b->next;
 		free(b);

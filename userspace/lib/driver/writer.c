@@ -173,18 +173,22 @@ void writer_clear(struct writer *w)
 
 /*
  * Add a copy of a value to the writer. @topic is set only for PAXOS_KIND_TOPIC. This function makes
- * no request to the kernel, so callbacks may call it. Returns 0, -EAGAIN, -EMSGSIZE or -ENOMEM.
+ * no request to the kernel, so callbacks may call it. Returns 0, -EAGAIN, -EMSGSIZE, -ENOMEM, or
+ * -EDQUOT, for which gate_explain() has the text.
  */
 int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *bytes, size_t length,
 	       paxosnl_done_cb done, void *data)
 {
 	const size_t head = topic ? 1 + strlen(topic) : 0;
+	const uint64_t now = nl_now();
 	char *copy;
 
 	if (length > PAXOS_VALUE_MAX - head)
 		return -EMSGSIZE;
 	if (w->count == PAXOSNL_IN_FLIGHT)
 		return -EAGAIN;
+	if (gate_is_due(&w->gate, now, length) && gate_check(&w->gate, w->nl, w->group, kind, topic))
+		return -EDQUOT;
 	copy = malloc(head + length + 1);
 	if (!copy)
 		return -ENOMEM;
@@ -195,8 +199,7 @@ int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *b
 	if (length)
 		memcpy(copy + head, bytes, length);
 	*writer_at(w, w->count++) = (struct writer_value){
-		copy, (uint32_t)(head + length), kind, nl_now() + (uint64_t)w->timeout * 1000,
-		done, data,
+		copy, (uint32_t)(head + length), kind, now + (uint64_t)w->timeout * 1000, done, data,
 	};
 	w->added++;
 	w->due = true;

@@ -6,6 +6,7 @@
 #ifndef PAXOSNL_WRITER_H
 #define PAXOSNL_WRITER_H
 
+#include "gate.h"
 #include "paxosnl.h"
 
 #define WRITER_BATCH	256u	/* most values in one call */
@@ -72,6 +73,7 @@ struct writer_value {
  *	the values in flight, unless @over is set.
  * @refused: @error comes from the kernel or the group
  * @why: text that explains @error or @paused
+ * @gate: refuses new values at the limit of the kept values
  */
 struct writer {
 	struct paxosnl *nl;
@@ -102,6 +104,7 @@ struct writer {
 	int error;
 	bool refused;
 	char why[400];
+	struct gate gate;
 };
 
 void writer_init(struct writer *w, struct paxosnl *nl, const char *group, uint32_t timeout);

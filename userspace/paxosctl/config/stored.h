@@ -16,7 +16,7 @@
 #define STORED_FORMER	".former"	/* the removed hosts, see cluster/former.c */
 /* Empty; the node has opted out of encryption. Release 0.8 would drop a comment in STORED_CONF. */
 #define STORED_PLAINTEXT ".plaintext"
-#define STORED_OPTIONS	".options"	/* see service/options.c */
+#define STORED_OPTIONS	".options"	/* see options.h */
 #define STORED_STAMP	".device"	/* see stamp.h */
 #define STORED_KEY	".key"
 #define STORED_OLD_KEY	".key.old"

@@ -9,10 +9,13 @@
 
 #include "config/allow.h"
 #include "config/host.h"
+#include "config/options.h"
 #include "group.h"
 #include "health/health.h"
 #include "helper/run.h"
+#include "maintenance/limit.h"
 #include "netlink/nl.h"
+#include "util/report.h"
 #include "recover.h"
 #include "trim/trim.h"
 #include "util/progress.h"
@@ -130,6 +133,21 @@ static bool group_only_moves(struct paxosnl_group change, const struct paxosnl_p
 	return moves && !group_has_changes(&change, path);
 }
 
+/* The kernel does not know this setting. */
+static int group_set_kept_size(struct ctl *ctl, const char *name, uint64_t size)
+{
+	struct paxosnl_group group;
+	int rc;
+
+	if (!stored_exists(name) && paxosnl_group_get(ctl->nl, name, &group))
+		return fail_kernel(ctl->nl, "group \"%s\"", name);
+	rc = group_options_set_kept_size(name, size);
+	if (!rc && !report_exists())
+		note(ctl, "only the service reads this setting; without it, give \"kept-size\" to \"paxosctl snapshot run %s\"",
+		     name);
+	return rc;
+}
+
 static int group_set(struct ctl *ctl, int argc, char **argv)
 {
 	static const char * const switches[] = { "off", "on", NULL };
@@ -138,13 +156,15 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	struct paxosnl_path *path = &spec.path;
 	bool no_dev = false, settings;
 	uint32_t fast = 0, encrypt = 0;
-	struct arg args[4 + SETTINGS] = {
+	uint64_t kept_size = 0;
+	struct arg args[5 + SETTINGS] = {
 		{ "force", ARG_FLAG, &group->force },
 		{ "fast", ARG_WORD, &fast, .words = switches },
 		{ "nodev", ARG_FLAG, &no_dev },
 		{ "encrypt", ARG_WORD, &encrypt, .words = switches },
+		{ "kept-size", ARG_BYTES, &kept_size, false, KEPT_SIZE_MIN, KEPT_SIZE_MAX },
 	};
-	size_t count = 4;
+	size_t count = 5;
 	int rc;
 
 	settings_args(&spec, SETTINGS_SET, args, &count);
@@ -161,8 +181,8 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	if (!rc && path->public_address.family && !group->local.family)
 		rc = fail("\"public\" works only with \"local\"");
 	settings = group_has_changes(group, path);
-	if (!rc && !settings && !fast)
-		rc = fail("nothing to change: expected log-size, trim, scrub, heartbeat, timeout, key, encrypt, dscp, fwmark, local or fast");
+	if (!rc && !settings && !fast && !kept_size)
+		rc = fail("nothing to change: expected log-size, trim, kept-size, scrub, heartbeat, timeout, key, encrypt, dscp, fwmark, local or fast");
 	if (!rc && group->force && !group->key && !group->local.family && !path->encrypt && !fast)
 		rc = fail("\"force\" works only with \"key\", \"local\" or \"fast\", and with \"encrypt on\"");
 	if (!rc)
@@ -172,6 +192,8 @@ static int group_set(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	rc = settings ? group_change(ctl, group, path) : EXIT_DONE;
+	if (!rc && kept_size)
+		rc = group_set_kept_size(ctl, group->name, kept_size);
 	if (!rc && encrypt)
 		encrypt_note(ctl, group->name);
 	if (!rc && fast)
@@ -327,7 +349,7 @@ static const struct command commands[] = {
 	{ "set", group_set,
 	  "set NAME [ log-size N ] [ heartbeat MS ] [ timeout MIN MAX ]\n"
 	  "                      [ trim { auto | manual | keep N | after-snapshot } ]\n"
-	  "                      [ scrub { MS | off } ]\n"
+	  "                      [ kept-size BYTES ] [ scrub { MS | off } ]\n"
 	  "                      [ key FILE [ force ] ] [ fast { on | off } ]\n"
 	  "                      [ encrypt { on [ force ] | off } ] [ dscp N ] [ fwmark N ]\n"
 	  "       group set NAME local ADDR[:PORT] [ public ADDR[:PORT] ]\n"

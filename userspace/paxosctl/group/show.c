@@ -62,6 +62,22 @@ static void group_print_trimming(struct print *p, const struct paxosnl_group *gr
 	print_bool(p, "needs-snapshot", NEEDS_SNAPSHOT, group->needs_snapshot);
 }
 
+static void group_print_kept(struct print *p, const struct paxosnl *nl,
+			     const struct paxosnl_group *group)
+{
+	struct kept_summary s;
+
+	if (!summary_read(nl, group, &s) || (!p->json && !s.bytes && s.limit == KEPT_SIZE_DEFAULT))
+		return;
+	print_break(p);
+	print_number(p, "kept-size", "kept-size", s.setting);
+	if (p->json || s.limit < s.setting)
+		print_number(p, "kept-limit", ", the disk allows", s.limit);
+	print_number(p, "kept-used", ", kept-used", s.bytes);
+	print_number(p, "kept-from", "bytes, from instance", s.oldest);
+	print_bool(p, "kept-full", "(appends are refused)", s.verdict);
+}
+
 static void group_print_scrub(struct print *p, const struct paxosnl *nl)
 {
 	const uint32_t interval = path_scrub_interval(&nl->path);
@@ -211,6 +227,7 @@ void group_print(struct ctl *ctl, const struct paxosnl *nl, const struct paxosnl
 							    "(three quarters full: trim the log)",
 		   group_filling(group));
 	group_print_trimming(p, group);
+	group_print_kept(p, nl, group);
 	group_print_journal(p, group);
 	group_print_scrub(p, nl);
 	if (more) {

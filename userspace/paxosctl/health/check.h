@@ -21,7 +21,7 @@ enum finding_kind {
 	IS_FEW_VOTERS, IS_LINK_DOWN, IS_NO_ROUTE, IS_CONNTRACK_FULL, IS_SEND_DROPPED, IS_ELECTIONS,
 	IS_LEADER_FAR, IS_BROKEN_OFFLOAD, IS_PATH_LOSS, IS_QUEUE_DROPS, IS_DISK_FAILS,
 	IS_DISK_NOT_KNOWN, IS_DIVERGED, IS_EQUIVOCATION, IS_NOT_ENCRYPTED, IS_NOT_MIGRATED,
-	IS_OLD_RELEASE,
+	IS_OLD_RELEASE, IS_KEPT_FILLING, IS_KEPT_FULL, IS_KEPT_MISSING, IS_KEPT_LOST,
 	/* The checks for the kinds below need files that only root can read. */
 	IS_PRIVATE,
 	IS_TRIM_WAITS = IS_PRIVATE, IS_TCP_CLOSED, IS_STALLED, IS_NO_SESSIONS, IS_STATE_OLD,
@@ -120,6 +120,7 @@ struct sends {
  * @verdict: the judgement of these
  * @application_node: if it has stalled here, a host where the application runs; 0 = none is known
  * @has_rebuild: the helper has told its phase
+ * @kept_remedy: the remedy for the limit of the kept values
  * @count: number of findings
  * @finding: the findings
  */
@@ -153,6 +154,7 @@ struct health {
 	struct health_verdict verdict;
 	uint32_t application_node;
 	bool has_rebuild;
+	char kept_remedy[SUMMARY_TEXT];
 	size_t count;
 	struct finding finding[FINDINGS_MAX];
 };
@@ -209,6 +211,7 @@ void tell_rebuild(struct health *h);
 void print_rebuild(const struct health *h);
 unsigned int check_journal(struct health *h);
 void check_scrub(struct health *h);
+void check_kept(struct health *h);
 void check_applications(struct health *h);
 void check_service(struct health *h);
 void check_boot(struct health *h);

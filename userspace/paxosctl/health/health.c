@@ -110,6 +110,7 @@ static struct health *health_check(struct ctl *ctl, const char *name, const stru
 		check_scrub(&h);
 		check_applications(&h);
 	}
+	check_kept(&h);
 	check_placement(&h);
 	check_service(&h);
 	check_boot(&h);

@@ -169,6 +169,8 @@ int answer_member(struct transfer *t, struct store *st, const struct transfer_he
 	}
 	if (be64toh(want.state) == WANT_COMPARE)
 		return answer_compare(t, st);
+	if (be64toh(want.state) == WANT_ROOM)
+		return answer_room(t);
 	if (be64toh(want.state) == WANT_ANSWER)
 		return answer_search(t, st, be64toh(want.least));
 	t->recalls = store_quarantine(st).recalls;

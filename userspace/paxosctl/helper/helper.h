@@ -3,6 +3,7 @@
 #ifndef PAXOSCTL_HELPER_H
 #define PAXOSCTL_HELPER_H
 
+#include "driver/reader.h"
 #include "scrub/files.h"
 #include "snapshot/segment.h"
 #include "trim/auto.h"
@@ -46,6 +47,27 @@ struct inventory {
 	bool is_settled;		/* two listings have seen that time */
 };
 
+/* The voters' answers to WANT_ROOM. */
+struct limit_answers {
+	uint64_t full;			/* those without room, bit N - 1 for node N */
+	uint64_t least;			/* the least room in bytes, UINT64_MAX = none has told */
+};
+
+struct limiter {
+	uint64_t setting;		/* kept-size, 0 = the default */
+	int file;			/* of the summary, 0 = none */
+	int error;			/* of its last write */
+	struct kept_summary summary;	/* as it was written last */
+	struct view view;		/* has the registry during a refusal */
+	struct limit_answers members;
+	pid_t child;			/* asks them, 0 = none */
+	uint64_t asked_bytes;		/* of the segments when they were asked last */
+	uint64_t asked_prefix;		/* likewise, 0 = they were never asked */
+	uint64_t trim;			/* the trim point at the last summary */
+	uint64_t trimmed_at;		/* likewise, &helper.trimmed_at */
+	bool has_spill_failed;		/* there are values to keep, and the disk was full */
+};
+
 /* A run of "snapshot run". Times are in ms. */
 struct helper {
 	struct ctl *ctl;
@@ -56,6 +78,7 @@ struct helper {
 	struct rebuild_status shown;	/* as health has it */
 	struct child child;
 	struct scrubber scrubber;
+	struct limiter limiter;
 	struct inventory inventory;
 	uint64_t kept;			/* the entries after this instance are kept, 0 = none */
 	int keeping;			/* by this lock */
@@ -115,6 +138,12 @@ void helper_trim(struct helper *h, bool round);
 /* inventory.c */
 
 bool helper_take_inventory(struct helper *h);
+
+/* limit.c */
+
+void helper_begin_limit(struct helper *h);
+void helper_limit(struct helper *h, bool round);
+void helper_end_limit(struct helper *h);
 
 /* scrub.c */
 

@@ -48,7 +48,8 @@ static void helper_sleep(struct helper *h, bool armed, uint64_t round_at)
 		{ h->child.shared && !h->child.listens ? h->child.events : -1, POLLIN },
 	};
 
-	if (armed && !polls && h->machine.status.phase <= PHASE_PASSED && round_at > now)
+	if (armed && !polls && !h->limiter.child && h->machine.status.phase <= PHASE_PASSED &&
+	    round_at > now)
 		stop_wait(fds[0].fd, (int)(round_at - now));
 	else
 		poll(fds, ARRAY_SIZE(fds), (int)MIN(g->has_identity ? left : ROUND, look));
@@ -96,6 +97,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 			helper_scrub(h);
 			round_at = now_ms() + ROUND;
 		}
+		helper_limit(h, round);
 		if (g->has_identity)
 			helper_step(h, round);
 		if (!h->child.shared || h->child.listens)
@@ -156,7 +158,7 @@ int helper_serve(struct ctl *ctl, const char *name, const struct helper_options 
 {
 	struct helper h = {
 		.ctl = ctl, .idle = options->idle ? : IDLE_DEFAULT, .share = options->share,
-		.troubles = UINT_MAX,
+		.limiter.setting = options->kept_size, .troubles = UINT_MAX,
 	};
 	int rc = ctl_open(ctl), lock, listener;
 
@@ -173,6 +175,7 @@ int helper_serve(struct ctl *ctl, const char *name, const struct helper_options 
 	holdings_share();
 	if (lock < 0)
 		return helper_answer_only(&h);
+	helper_begin_limit(&h);
 	listener = tcp_listen(name, answer_member);
 	stop_on_signals();
 	rc = listener < 0 ? fail("cannot serve the members: %s", strerror(-listener)) :
@@ -181,7 +184,10 @@ int helper_serve(struct ctl *ctl, const char *name, const struct helper_options 
 	while (rc == DIRECTORY_GONE) {
 		close(lock);
 		helper_release(&h);
-		h = (struct helper){ .ctl = ctl, .st = h.st, .idle = h.idle, .share = h.share };
+		h = (struct helper){
+			.ctl = ctl, .st = h.st, .idle = h.idle, .share = h.share,
+			.limiter = h.limiter,
+		};
 		lock = helper_lock(&h.st);
 		if (lock < 0)
 			return fail_kernel(ctl->nl, "group \"%s\"", name);
@@ -198,6 +204,7 @@ int helper_run(struct ctl *ctl, int argc, char **argv)
 	struct arg args[] = {
 		{ "idle", ARG_MS, &options.idle, false, HELPER_IDLE_MIN, UINT32_MAX },
 		{ "share", ARG_U32, &options.share, false, 1, 100 },
+		{ "kept-size", ARG_BYTES, &options.kept_size, false, KEPT_SIZE_MIN, KEPT_SIZE_MAX },
 	};
 	const char *name;
 

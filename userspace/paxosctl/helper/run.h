@@ -16,6 +16,7 @@
 struct helper_options {
 	uint32_t idle;
 	uint32_t share;
+	uint64_t kept_size;
 };
 
 int helper_serve(struct ctl *ctl, const char *name, const struct helper_options *options);
@@ -25,6 +26,7 @@ bool helper_is_missing(struct ctl *ctl, const char *name);
 const char *helper_why(const struct rebuild_status *status);
 
 int answer_member(struct transfer *t, struct store *st, const struct transfer_hello *hello);
+int answer_room(struct transfer *t);
 void offer_snapshot(struct store *st, uint64_t least, bool state, struct snapshot *s);
 void offer_start(struct store *st, uint64_t log_size, struct snapshot *s);
 

@@ -143,11 +143,19 @@ static bool helper_keeps_side(struct helper *h, const struct trim_view *v)
 	return !paxosnl_group_get(h->st.nl, h->st.name, &g) && !source_may_send(h->st.nl->standing);
 }
 
+static int helper_spill(struct helper *h, uint64_t to)
+{
+	const int rc = spill_values(&h->st, to, true);
+
+	h->limiter.has_spill_failed |= rc == -ENOSPC;
+	return rc;
+}
+
 static int helper_trim_by_plan(struct helper *h, struct snapshot *s, const struct trim_plan *plan)
 {
 	const uint32_t policy = h->st.group.trim_policy;
 	struct store *st = &h->st;
-	const int rc = (policy == PAXOS_TRIM_AUTO ? spill_values(st, plan->limit, true) : 0) ? :
+	const int rc = (policy == PAXOS_TRIM_AUTO ? helper_spill(h, plan->limit) : 0) ? :
 		       plan_prepare(st, s, plan) ? :
 		       paxosnl_group_trim(st->nl, st->name, plan->limit, false);
 

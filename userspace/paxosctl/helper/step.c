@@ -121,6 +121,7 @@ void helper_release(struct helper *h)
 {
 	child_end(&h->child);
 	helper_end_scrub(h);
+	helper_end_limit(h);
 	segment_list_free(&h->inventory.list);
 	step_keep(h, 0);
 }

@@ -3,6 +3,7 @@
 #ifndef PAXOSCTL_LOG_H
 #define PAXOSCTL_LOG_H
 
+#include "driver/gate.h"
 #include "util/paxosctl.h"
 
 /* propose.c */
@@ -90,7 +91,8 @@ struct submit_order {
 
 int fail_unwritten(const struct ctl *ctl, const char *why, const char *group, uint64_t client,
 		   uint64_t first, uint64_t last);
-[[nodiscard]] int submit_values(struct ctl *ctl, const struct submit_order *order);
+[[nodiscard]] int fail_at_limit(const struct gate *gate, const char *group, uint64_t line);
+int submit_values(struct ctl *ctl, const struct submit_order *order);
 
 /* follow.c */
 

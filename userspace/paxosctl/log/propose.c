@@ -48,6 +48,7 @@
  * @yields: stop Basic Paxos as soon as there is a leader
  * @last: outcome of the previous line
  * @order: values that go through the leader
+ * @gate: refuses the other values at the limit of the kept values
  */
 struct propose {
 	struct ctl *ctl;
@@ -65,6 +66,7 @@ struct propose {
 	bool yields;
 	struct paxosnl_outcome last;
 	struct submit_order order;
+	struct gate gate;
 };
 
 static int fail_length(const char *what)
@@ -310,6 +312,8 @@ static int propose_one(struct propose *propose)
 
 	if (propose->yields && leader_of(propose->ctl, propose->group))
 		return propose_lead_on(propose);
+	if (gate_check(&propose->gate, propose->ctl->nl, propose->group, PAXOS_KIND_VALUE, NULL))
+		return fail_at_limit(&propose->gate, propose->group, propose->line);
 	if (paxosnl_propose_basic(propose->proposer, propose->value,
 				  propose->length, propose->instance,
 				  propose->timeout, &outcome))

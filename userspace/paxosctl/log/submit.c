@@ -101,12 +101,25 @@ static void submit_done_cb(const struct paxosnl_receipt *receipt, void *data)
 	}
 }
 
+/* Print why @gate has refused a value. @line is 0 if the value is no line of the input. */
+int fail_at_limit(const struct gate *gate, const char *group, uint64_t line)
+{
+	char where[32] = "", why[2 * SUMMARY_TEXT];
+
+	if (line)
+		snprintf(where, sizeof(where), "line %" PRIu64 ": ", line);
+	fail("%snot proposed to \"%s\": %s", where, group, gate_explain(gate, group, why));
+	return EXIT_REFUSED;
+}
+
 static int submit_add(struct submit *s, const char *bytes, size_t length)
 {
 	const char *topic = s->order->topic;
 	const int rc = writer_add(&s->writer, topic ? PAXOS_KIND_TOPIC : PAXOS_KIND_VALUE, topic,
 				  bytes, length, submit_done_cb, s);
 
+	if (rc == -EDQUOT)
+		return fail_at_limit(&s->writer.gate, s->order->group, s->line);
 	if (rc == -EMSGSIZE)
 		return fail("line %" PRIu64 ": the value is too long, the limit is %zu bytes",
 			    s->line, PAXOS_VALUE_MAX - (topic ? 1 + strlen(topic) : 0));
@@ -272,11 +285,16 @@ static int submit_before_cb(void *data)
 static int submit_first(struct submit *s)
 {
 	const struct submit_order *order = s->order;
+	int rc;
 
 	if (!order->value)
 		return EXIT_DONE;
-	if (submit_add(s, order->value, order->length))
-		return EXIT_USAGE;
+	/* A value that was sent before may be applied, so it cannot be refused. */
+	s->writer.gate.open_until = order->sent ? INT64_MAX : 0;
+	rc = submit_add(s, order->value, order->length);
+	s->writer.gate.open_until = 0;
+	if (rc)
+		return rc;
 	s->told--;
 	if (order->deadline)
 		s->writer.values[0].deadline = 1000 * order->deadline;

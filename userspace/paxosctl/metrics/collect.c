@@ -26,6 +26,7 @@ enum metric {
 	DIVERGED, UNCONFIRMED, EQUIVOCATION,
 	LEADER, LEADS, BALLOT,
 	DECIDED, TRIMMED, LAG, NEEDS, LOG_SIZE, LOG_USED,
+	KEPT_LIMIT, KEPT_USED, KEPT_OLDEST,
 	MEMBER_UP, MEMBER_VOTES, MEMBER_KEY, MEMBER_LAG, ROUND_TRIP,
 	COMMIT, WRITE,
 	INSTANCES, MESSAGES, BYTES, DROPS, UNSENT, EVENTS,
@@ -60,6 +61,10 @@ static const struct {
 	[NEEDS] = { "needs_snapshot", "gauge", "1 if this node needs a snapshot to catch up." },
 	[LOG_SIZE] = { "log_size_bytes", "gauge", "Size of the log." },
 	[LOG_USED] = { "log_used_bytes", "gauge", "Part of the log that is in use." },
+	[KEPT_LIMIT] = { "kept_limit_bytes", "gauge", "kept-size, or what the disk allows." },
+	[KEPT_USED] = { "kept_used_bytes", "gauge", "Disk space that the kept values take." },
+	[KEPT_OLDEST] = { "kept_oldest_instance", "gauge",
+			  "The values below this instance are discarded." },
 	[MEMBER_UP] = { "member_up", "gauge", "1 if messages come from the member." },
 	[MEMBER_VOTES] = { "member_votes", "gauge", "1 if the member is up and its votes count." },
 	[MEMBER_KEY] = { "member_other_key", "gauge", "1 if the member lacks this node's key." },
@@ -295,6 +300,17 @@ static void collect_scrub(struct collection *c)
 	sample(c, SCRUB_DAMAGED, PART_JOURNAL, r.journal_damaged);
 }
 
+static void collect_kept(struct collection *c)
+{
+	struct kept_summary s;
+
+	if (!report_read_kept(c->group, &s) || !s.setting)
+		return;
+	sample(c, KEPT_LIMIT, "", s.limit);
+	sample(c, KEPT_USED, "", s.bytes);
+	sample(c, KEPT_OLDEST, "", s.oldest);
+}
+
 static void collect_verdict(const char *group, const struct verdict *v, void *data)
 {
 	struct collection *c = data;
@@ -318,6 +334,7 @@ static void collect_verdict(const char *group, const struct verdict *v, void *da
 	sample(c, HEALTHY, "", healthy);
 	sample_seconds(c, CHECK_AGE, "", "", 1000 * (now_ms() - v->time));
 	collect_scrub(c);
+	collect_kept(c);
 }
 
 /* All groups get their first look at once, so that the waits for late voters do not add up. */

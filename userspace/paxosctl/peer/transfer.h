@@ -116,6 +116,10 @@ struct transfer_compared {
 #define WANT_STATUS	6	/* how is the source? See status.h. */
 #define WANT_LEAD	7	/* a question of a leadership transfer, see lead.h */
 #define WANT_COMPARE	8	/* compare the receiver's log */
+#define WANT_ROOM	11	/* how many bytes may the source's segments still gain? */
+
+/* Added to the answer to WANT_ROOM. A lower answer means that the source does not know. */
+#define ROOM_BIAS	0x8000000000000000ull
 
 /* The answer to WANT_ANSWER with ASK_LASTING: no, and the source will tell when that changes. */
 #define LASTING_NO	UINT64_MAX

@@ -100,7 +100,9 @@ static int command_run(const struct sandbox *s)
 
 static int service_run(struct ctl *ctl, const struct keeper *k, uint32_t node)
 {
-	const struct service_options options = { .priority = PAXOSNL_PRIORITY_MAX };
+	const struct service_options options = {
+		.priority = PAXOSNL_PRIORITY_MAX, .kept_size = k->s->kept_size,
+	};
 	char path[SANDBOX_PATH_MAX];
 	int log;
 

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "maintenance/limit.h"
 #include "netlink/access.h"
 #include "netlink/nl.h"
 #include "sandbox.h"
@@ -21,6 +22,7 @@ static int sandbox_begin(struct ctl *ctl, int argc, char **argv)
 		{ "nodes", ARG_U32, &s.config.count, false, 1, SANDBOX_NODES_MAX },
 		{ "group", ARG_TEXT, &s.config.name, false, 1, PAXOS_NAME_MAX },
 		{ "log-size", ARG_BYTES, &s.config.log_size, false, 1, UINT64_MAX },
+		{ "kept-size", ARG_BYTES, &s.kept_size, false, KEPT_SIZE_MIN, KEPT_SIZE_MAX },
 		{ "trim", ARG_TRIM, &trim, false, 0, UINT64_MAX },
 		{ "encrypt", ARG_FLAG, &encrypt },
 		{ "plaintext", ARG_FLAG, &s.config.plaintext },
@@ -222,7 +224,7 @@ static const struct command commands[] = {
 	{ "run", sandbox_begin,
 	  "[ run ] [ nodes N ] [ group GROUP ] [ log-size BYTES ]\n"
 	  "                [ trim POLICY ] [ encrypt ] [ plaintext ] [ unprivileged ]\n"
-	  "                -- COMMAND [ ARGUMENT... ]" },
+	  "                [ kept-size BYTES ] -- COMMAND [ ARGUMENT... ]" },
 	{ "show", sandbox_show, "show" },
 	{ "cut", sandbox_cut, "cut NODE" },
 	{ "lag", sandbox_lag, "lag NODE" },

@@ -9,11 +9,13 @@
 /**
  * struct sandbox - the arguments of a run
  * @config: the group
+ * @kept_size: the setting of each node, 0 = the default
  * @unprivileged: the handles of the command use the service's socket
  * @command: its words, which end with NULL
  */
 struct sandbox {
 	struct nodes_config config;
+	uint64_t kept_size;
 	bool unprivileged;
 	char **command;
 };

@@ -45,9 +45,9 @@ static int job_candidate(struct ctl *ctl, const char *name, const struct service
 	       candidate_elect(ctl, name, o.priority, !o.no_placement, false);
 }
 
-static int job_helper(struct ctl *ctl, const char *name)
+static int job_helper(struct ctl *ctl, const char *name, const struct service_options *options)
 {
-	struct group_options o = { .priority = 0 };
+	struct group_options o = { .helper.kept_size = options->kept_size };
 
 	status_set_service(getppid());
 	/* A group that was added by hand runs without that disk. */
@@ -159,7 +159,7 @@ static int job_do(struct ctl *ctl, enum job job, const char *name,
 		return confine_capabilities(CAP(NET_ADMIN) | CAP(DAC_OVERRIDE)) ? :
 		       candidate_expire(ctl, name);
 	case JOB_HELPER:
-		return job_helper(ctl, name);
+		return job_helper(ctl, name, options);
 	case JOB_ACCESS:
 		return job_access(name);
 	case JOB_HEALTH:

@@ -4,7 +4,7 @@
 #define PAXOSCTL_SERVICE_H
 
 #include "config/host.h"
-#include "helper/run.h"
+#include "config/options.h"
 #include "util/report.h"
 
 enum job {
@@ -23,11 +23,13 @@ enum job {
  * struct service_options - the arguments of "service run"
  * @priority: priority of the candidates
  * @no_placement: they neither give nor get the lead for a better place
+ * @kept_size: for the groups whose options lack it, 0 = the default; only a sandbox sets it
  * @metrics: the address at which to serve metrics, or NULL
  */
 struct service_options {
 	uint32_t priority;
 	bool no_placement;
+	uint64_t kept_size;
 	const char *metrics;
 };
 
@@ -71,26 +73,6 @@ void files_close(struct files *f);
 
 enum trouble job_trouble(enum job job);
 int job_run(struct ctl *ctl, enum job job, const char *name, const struct service_options *options);
-
-/* options.c */
-
-/**
- * struct group_options - the options for the processes of one group
- * @priority: priority of its candidate, 0 = that of the service
- * @no_placement: as in &struct service_options
- * @no_election: no candidate runs, so this node does not lead
- * @helper: the options of its snapshot process
- */
-struct group_options {
-	uint32_t priority;
-	bool no_placement;
-	bool no_election;
-	struct helper_options helper;
-};
-
-[[nodiscard]] int group_options_parse(void *options, int argc, char **argv);
-[[nodiscard]] int group_options_read(const char *name, struct group_options *o);
-[[nodiscard]] int group_options_write(const char *name, const struct group_options *o);
 
 /* supervise.c */
 

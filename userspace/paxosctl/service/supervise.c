@@ -88,6 +88,8 @@ struct task {
  * @reported_stored: @stored, as its reports have it
  * @saving: digest of the configuration and its file when the last JOB_SAVE began
  * @saved: that job has succeeded
+ * @options_changed: the time of change of its options at the last look, zero = it has none
+ * @options_inode: likewise
  */
 struct served {
 	struct served *next;
@@ -107,6 +109,8 @@ struct served {
 	bool reported_stored;
 	uint8_t saving[crypto_generichash_BYTES];
 	bool saved;
+	struct timespec options_changed;
+	ino_t options_inode;
 };
 
 /**
@@ -565,6 +569,23 @@ static void served_report(struct served *g)
 	g->left = left;
 }
 
+/* The helper cannot read the directory with the keys, and its restart would end a transfer. */
+static void served_pass_kept_size(const struct service *s, struct served *g)
+{
+	struct group_options o = { .helper.kept_size = s->options->kept_size };
+	struct stat file = { .st_ino = 0 };
+	char path[PATH_MAX];
+
+	stat(group_options_path(g->name, path), &file);
+	if (file.st_ino == g->options_inode &&
+	    !memcmp(&file.st_ctim, &g->options_changed, sizeof(file.st_ctim)))
+		return;
+	g->options_inode = file.st_ino;
+	g->options_changed = file.st_ctim;
+	if (!group_options_read(g->name, &o))
+		report_kept_size(g->name, &o.helper.kept_size);
+}
+
 static void served_drive(struct service *s, struct served *g)
 {
 	const bool serves = (g->runs || g->stored) && !s->stopping;
@@ -573,6 +594,7 @@ static void served_drive(struct service *s, struct served *g)
 	/* A list that was interrupted may lack a group that runs. */
 	if (g->runs || s->certain || !s->events || s->stopping) {
 		served_report(g);
+		served_pass_kept_size(s, g);
 		task_keep(s, &g->task[JOB_CANDIDATE], JOB_CANDIDATE, g->name, runs);
 		task_keep(s, &g->task[JOB_EXPIRER], JOB_EXPIRER, g->name, runs);
 		task_keep(s, &g->task[JOB_HELPER], JOB_HELPER, g->name, runs);
@@ -599,6 +621,7 @@ static bool service_drive(struct service *s)
 		}
 		*link = g->next;
 		report_forget(g->name);
+		report_kept_size(g->name, NULL);
 		json_object_del(s->index, g->name);
 		free(g);
 	}

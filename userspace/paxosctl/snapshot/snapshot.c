@@ -406,7 +406,7 @@ static const struct command commands[] = {
 	  "retire GROUP [ force ]\n"
 	  "       Let the group go on without its application, whose last snapshot is kept." },
 	{ "run", helper_run,
-	  "run GROUP [ idle MS ] [ share PERCENT ]\n"
+	  "run GROUP [ idle MS ] [ share PERCENT ] [ kept-size BYTES ]\n"
 	  "       Trim the log according to the trim policy, exchange snapshots with the members,\n"
 	  "       and end idle sessions." },
 };

@@ -26,6 +26,8 @@
 #define DEVICE	(TROUBLES + 10)
 #define FILES	(TROUBLES + 11)	/* of the host, not of a group */
 #define SCRUB	(TROUBLES + 12)
+#define KEPT	(TROUBLES + 13)
+#define KEPT_SIZE	(TROUBLES + 14)
 
 #define REPORT_NAME	"%s@%d"
 #define REFRESH_MS	900
@@ -290,6 +292,32 @@ bool report_read_scrub(const char *group, struct scrub_report *r)
 	return report_read(group, SCRUB, r, sizeof(*r));
 }
 
+void report_kept(const char *group, const struct kept_summary *s)
+{
+	report_write(group, KEPT, s, sizeof(*s));
+}
+
+bool report_read_kept(const char *group, struct kept_summary *s)
+{
+	return report_read(group, KEPT, s, sizeof(*s));
+}
+
+void report_kept_size(const char *group, const uint64_t *size)
+{
+	if (size)
+		report_write(group, KEPT_SIZE, size, sizeof(*size));
+	else
+		report_remove(group, KEPT_SIZE);
+}
+
+void report_read_kept_size(const char *group, uint64_t *size)
+{
+	uint64_t told;
+
+	if (is_open && report_read(group, KEPT_SIZE, &told, sizeof(told)))
+		*size = told;
+}
+
 void report_rebuilt(const char *group, const struct rebuilt *r)
 {
 	report_write(group, REBUILT, r, sizeof(*r));
@@ -399,4 +427,5 @@ void report_forget(const char *group)
 	for (kind = 0; kind <= DEVICE; kind++)
 		report_remove(group, kind);
 	report_remove(group, SCRUB);
+	report_remove(group, KEPT);
 }

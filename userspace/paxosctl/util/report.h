@@ -8,6 +8,7 @@
 
 #include "paxosctl.h"
 #include "policy/rebuild.h"
+#include "snapshot/summary.h"
 
 /* The work that an error has hit. */
 enum trouble {
@@ -162,6 +163,14 @@ struct scrub_report {
 
 void report_scrub(const char *group, const struct scrub_report *r);
 bool report_read_scrub(const char *group, struct scrub_report *r);
+
+/* The helper's summary at the last check, for the metrics, which can read only the reports. */
+void report_kept(const char *group, const struct kept_summary *s);
+bool report_read_kept(const char *group, struct kept_summary *s);
+
+/* The option for the service's helper. NULL ends the report, and reading then changes nothing. */
+void report_kept_size(const char *group, const uint64_t *size);
+void report_read_kept_size(const char *group, uint64_t *size);
 
 void report_rebuilt(const char *group, const struct rebuilt *r);
 bool report_read_rebuilt(const char *group, struct rebuilt *r);

@@ -42,13 +42,15 @@ class Sandbox:
     """
 
     def __init__(self, nodes: int = 3, group: str = 'demo', *, log_size: int | None = None,
-                 trim: str = 'auto', unprivileged: bool = False) -> None:
+                 trim: str = 'auto', unprivileged: bool = False,
+                 kept_size: int | None = None) -> None:
         tool = shutil.which('paxosctl')
         if not tool:
             raise Failed(errno.ENOENT, 'paxosctl is not in PATH: install it')
         self.nodes, self.group, self._tool = nodes, group, tool
         words = ['nodes', str(nodes), 'group', group, 'trim', *trim.split()]
         words += [] if log_size is None else ['log-size', str(log_size)]
+        words += [] if kept_size is None else ['kept-size', str(kept_size)]
         # The pipe ends the sandbox if this process is killed. Ctrl-C must not end it first.
         self._process = subprocess.Popen(
             [tool, 'sandbox', *words, '--', '/bin/sh', '-c', 'echo "$PAXOS_SANDBOX"; read end'],
