@@ -57,11 +57,13 @@ int watch_open(struct paxosnl *nl, const char *name, uint32_t id)
 
 	if (rc)
 		return watch_fail(nl, rc);
-	nl->watch = calloc(1, sizeof(*nl->watch));
+	nl->watch = malloc(sizeof(*nl->watch));
 	if (!nl->watch) {
 		paxosnl_channel_close(channel);
 		return watch_fail(nl, nl_error(nl, -ENOMEM, NULL));
 	}
+	/* The pages of the buffer take no memory until they are used. */
+	memset(nl->watch, 0, offsetof(struct watch, entries));
 	nl->watches++;
 	nl->watch->channel = channel;
 	nl->watch->name = name;
