@@ -270,3 +270,40 @@ void segment_list_free(struct segment_list *list)
 	free(list->items);
 	*list = (struct segment_list){ .items = NULL };
 }
+
+/* Call @cb for each segment that was set aside, until it returns another value than 0. */
+int segments_each_damaged(const struct store *st,
+			  int (*cb)(const char *name, uint64_t instance, void *data), void *data)
+{
+	const size_t length = strlen(SEGMENT_DAMAGED_PREFIX);
+	const struct dirent *file;
+	char path[PATH_MAX];
+	uint64_t instance;
+	int rc = 0;
+	DIR *dir;
+
+	dir = access(store_path(st, SEGMENT_LOCK, path), F_OK) ? NULL : opendir(st->dir);
+	if (!dir)
+		return 0;
+	while (!rc && (file = readdir(dir))) {
+		if (strncmp(file->d_name, SEGMENT_DAMAGED_PREFIX, length))
+			continue;
+		instance = strtoull(file->d_name + length, NULL, 10);
+		rc = instance ? cb(file->d_name, instance, data) : 0;
+	}
+	closedir(dir);
+	return rc;
+}
+
+static int segment_stop_cb(const char *name, uint64_t instance, void *data)
+{
+	(void)name;
+	(void)instance;
+	(void)data;
+	return 1;
+}
+
+bool segments_have_damage(const struct store *st)
+{
+	return segments_each_damaged(st, segment_stop_cb, NULL);
+}

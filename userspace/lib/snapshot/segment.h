@@ -124,6 +124,9 @@ int segments_list(struct segments *all, struct segment_list *list);
 int segments_relist(struct segments *all, const struct segment_list *old,
 		    struct segment_list *list);
 void segment_list_free(struct segment_list *list);
+bool segments_have_damage(const struct store *st);
+int segments_each_damaged(const struct store *st,
+			  int (*cb)(const char *name, uint64_t instance, void *data), void *data);
 
 /* segment_write.c: changing them; the caller of each function holds segments_lock() */
 
@@ -134,6 +137,7 @@ void segment_writer_free(struct segment_writer *w);
 int segments_bury(struct segments *all, uint64_t after, uint64_t last, enum segment_kind kind);
 [[nodiscard]]
 int segments_import(struct segments *all, struct snapshot *from, uint64_t after, uint64_t last);
+[[nodiscard]] int segments_set_foreign_aside(struct segments *all);
 [[nodiscard]] int segments_discard(struct segments *all, uint64_t upto);
 
 #endif /* PAXOSNL_SEGMENT_H */

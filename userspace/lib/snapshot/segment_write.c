@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
 /* Writes and deletes segments. A segment gets its name only when it is complete and durable. */
+#include <dirent.h>
 #include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
@@ -13,6 +15,40 @@
 
 #define NEW_SEGMENT	"new-segment"
 
+/* @instance selects the lineage that tells this file from earlier ones with its @name. */
+static int segment_set_foreign(struct segments *all, const char *name, uint64_t instance)
+{
+	char path[PATH_MAX], to[PATH_MAX], aside[NAME_MAX + 32];
+	struct store *st = all->st;
+
+	snprintf(aside, sizeof(aside), "foreign.%s.%016" PRIx64, name,
+		 lineage_of(&all->log, instance));
+	if (rename(store_path(st, name, path), store_path(st, aside, to)))
+		return store_error(st, -errno, "rename", name);
+	return 0;
+}
+
+/* Give the segments of other logs names that no deletion of this node's files includes. */
+int segments_set_foreign_aside(struct segments *all)
+{
+	DIR *dir = opendir(all->st->dir);
+	const struct dirent *file;
+	struct snapshot s;
+	int rc = 0;
+
+	if (!dir)
+		return store_error(all->st, -errno, "read", "");
+	while (!rc && (file = readdir(dir))) {
+		if (strncmp(file->d_name, SEGMENT_PREFIX, strlen(SEGMENT_PREFIX)))
+			continue;
+		if (segment_open(all, file->d_name, &s) == -ESTALE)
+			rc = segment_set_foreign(all, file->d_name, UINT64_MAX);
+		snapshot_close(&s);
+	}
+	closedir(dir);
+	return rc;
+}
+
 /*
  * A file with the name of the new segment overlaps it. Keep one of another log, because it may be
  * that log's last copy, and refuse to replace one that has other values.
@@ -20,7 +56,6 @@
 static int segment_free_name(struct segments *all, const char *name, const struct segment_info *new,
 			     uint64_t discarded)
 {
-	char path[PATH_MAX], to[PATH_MAX], aside[SEGMENT_NAME_MAX + 32];
 	struct store *st = all->st;
 	struct snapshot old;
 	int rc = segment_open(all, name, &old);
@@ -31,11 +66,7 @@ static int segment_free_name(struct segments *all, const char *name, const struc
 	snapshot_close(&old);
 	if (rc != -ESTALE)
 		return rc == -ENOENT ? 0 : rc;
-	snprintf(aside, sizeof(aside), "foreign.%s.%016" PRIx64, name,
-		 lineage_of(&all->log, new->last));
-	if (rename(store_path(st, name, path), store_path(st, aside, to)))
-		return store_error(st, -errno, "rename", name);
-	return 0;
+	return segment_set_foreign(all, name, new->last);
 }
 
 /* The values up to @discarded may be replaced. The caller flushes the directory. */

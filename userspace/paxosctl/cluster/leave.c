@@ -102,6 +102,7 @@ static int delete_snapshots(struct ctl *ctl, const char *name, uint32_t node, bo
 {
 	const struct dirent *entry;
 	char path[PATH_MAX];
+	bool has_foreign_values = false;
 	int rc = EXIT_DONE;
 	DIR *dir;
 
@@ -112,7 +113,9 @@ static int delete_snapshots(struct ctl *ctl, const char *name, uint32_t node, bo
 	while (!rc && (entry = readdir(dir))) {
 		if (!fnmatch("append.*", entry->d_name, 0))
 			continue;
-		if (!force && !fnmatch("foreign.*", entry->d_name, 0))
+		if (!force && !fnmatch("foreign.segment.*", entry->d_name, 0))
+			has_foreign_values = true;
+		else if (!force && !fnmatch("foreign.*", entry->d_name, 0))
 			note(ctl, "\"%s/%s\" stays, because it is the snapshot of another group",
 			     path, entry->d_name);
 		else if (!fnmatch("state.old.*", entry->d_name, 0))
@@ -124,6 +127,9 @@ static int delete_snapshots(struct ctl *ctl, const char *name, uint32_t node, bo
 				  strerror(errno));
 	}
 	closedir(dir);
+	if (has_foreign_values)
+		note(ctl, "\"%s/foreign.segment.*\" stay, because they have the values of another log",
+		     path);
 	rmdir(path);
 	return rc;
 }

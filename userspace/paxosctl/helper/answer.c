@@ -142,6 +142,36 @@ static int answer_offer(struct transfer *t, struct store *st, const struct trans
 	return rc;
 }
 
+static int answer_stock(struct transfer *t, struct store *st, uint64_t flush)
+{
+	struct stock s;
+	int rc;
+
+	stock_read(st, flush, &s);
+	rc = stock_send(t, &s);
+	segment_list_free(&s.ranges);
+	return rc;
+}
+
+static int answer_segment(struct transfer *t, struct store *st, uint64_t instance)
+{
+	struct segments all __attribute__((cleanup(segments_close))) = { .st = NULL };
+	struct snapshot s __attribute__((cleanup(snapshot_close))) = { .fd = -1 };
+	const bool has_values = answer_may_send(st) && !segments_open(&all, st) &&
+				!segment_find(&all, instance, &s) && s.segment == SEGMENT_VALUES;
+	const uint64_t length = htobe64(has_values ? s.index_length : 0);
+	int rc = transfer_put(t, &length, sizeof(length));
+
+	if (rc || !has_values)
+		return rc;
+	rc = transfer_check_form(t, st) ? : transfer_put(t, s.index, s.index_length) ? :
+	     transfer_send_blocks(t, st, &s);
+	if (!s.error)
+		return rc;
+	segment_unreadable(&all, &s, s.error);
+	return -EBADMSG;
+}
+
 int answer_member(struct transfer *t, struct store *st, const struct transfer_hello *hello)
 {
 	struct transfer_want want;
@@ -154,6 +184,8 @@ int answer_member(struct transfer *t, struct store *st, const struct transfer_he
 		return answer_holdings(t, st, be64toh(want.least));
 	if (be64toh(want.state) == WANT_MOVE)
 		return answer_move(t, st);
+	if (be64toh(want.state) == WANT_STOCK)
+		return answer_stock(t, st, be64toh(want.least) - LEAST_BIAS);
 	if (t->stranger)
 		return -EPERM;
 	if (be64toh(want.state) == WANT_STATUS) {
@@ -174,6 +206,8 @@ int answer_member(struct transfer *t, struct store *st, const struct transfer_he
 	if (be64toh(want.state) == WANT_ANSWER)
 		return answer_search(t, st, be64toh(want.least));
 	t->recalls = store_quarantine(st).recalls;
+	if (be64toh(want.state) == WANT_SEGMENT)
+		return answer_segment(t, st, be64toh(want.least) - LEAST_BIAS);
 	rc = answer_offer(t, st, &want, &s);
 	if (!rc && s.index_length)
 		rc = answer_send(t, st, &s);

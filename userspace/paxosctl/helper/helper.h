@@ -68,6 +68,23 @@ struct limiter {
 	bool has_spill_failed;		/* there are values to keep, and the disk was full */
 };
 
+struct repairer {
+	uint64_t needed;		/* the segments must reach this instance */
+	uint64_t trim;			/* @needed suffices for this trim point, 0 = not known */
+	uint64_t changes;		/* and for these &inventory.changes */
+	uint64_t wait;			/* after the last pass, which has left a hole */
+	uint64_t retry_at;
+	struct repair_job *job;		/* NULL = no pass runs */
+	pid_t pid;			/* of the child that has @job */
+};
+
+/* The last failure of spill_values(). */
+struct unspilled {
+	uint64_t retry_at;
+	bool is_refused;		/* no majority of the voters had the values either */
+	char why[ERROR_MAX];
+};
+
 /* A run of "snapshot run". Times are in ms. */
 struct helper {
 	struct ctl *ctl;
@@ -80,6 +97,8 @@ struct helper {
 	struct scrubber scrubber;
 	struct limiter limiter;
 	struct inventory inventory;
+	struct repairer repairer;
+	struct unspilled unspilled;
 	uint64_t kept;			/* the entries after this instance are kept, 0 = none */
 	int keeping;			/* by this lock */
 	int errors[PAXOS_NODE_MAX];	/* the last one of each source is not printed again */
@@ -116,6 +135,8 @@ void helper_say_actions(struct helper *h, unsigned int actions, const struct reb
 
 /* receive.c */
 
+bool child_pause(uint64_t took, void *child);
+[[nodiscard]] int child_detach(struct store *st);
 bool child_reap(struct child *c);
 int child_begin(struct helper *h);
 bool child_has_event(struct child *c, int ms, struct rebuild_event *e);
@@ -144,6 +165,11 @@ bool helper_take_inventory(struct helper *h);
 void helper_begin_limit(struct helper *h);
 void helper_limit(struct helper *h, bool round);
 void helper_end_limit(struct helper *h);
+
+/* repair.c */
+
+void helper_repair(struct helper *h);
+void helper_end_repair(struct helper *h);
 
 /* scrub.c */
 

@@ -61,7 +61,7 @@ bool helper_take_inventory(struct helper *h)
 		return false;
 	rc = inventory_read(inv, &h->st);
 	if (rc < 0)
-		helper_complain(h, TROUBLE_TRIM, "list the segments");
+		helper_complain(h, TROUBLE_SEGMENTS, "list the segments");
 	/* The clock of a file system is coarse, so a further change may get the same time. */
 	inv->is_settled = is_same && rc >= 0;
 	inv->changed = dir.st_mtim;

@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/param.h>
+#include <sys/select.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -21,7 +22,7 @@ enum { READ_END, WRITE_END };	/* of a pipe */
  * The last blocks have taken @took microseconds. Returns true if the helper ends the transfer. The
  * share may rise during a long pause, because the writes end or the log fills.
  */
-static bool child_pause(uint64_t took, void *child)
+bool child_pause(uint64_t took, void *child)
 {
 	const struct child *c = child;
 	uint64_t slept = 0, total, us;
@@ -37,6 +38,24 @@ static bool child_pause(uint64_t took, void *child)
 		slept += us;
 	} while (slept < total);
 	return false;
+}
+
+/*
+ * A child that hangs on the disk must keep neither the helper's lock nor its channel. So close all
+ * files, and give @st a new handle. Returns 0 or a negative errno.
+ */
+int child_detach(struct store *st)
+{
+	const uint32_t patience = st->nl->lock_patience;
+	int rc;
+
+	/* In the service's sandbox, closefrom() finds neither its system call nor /proc. */
+	for (int fd = STDERR_FILENO + 1; fd < FD_SETSIZE; fd++)
+		close(fd);
+	rc = paxosnl_open(&st->nl);
+	if (!rc)
+		st->nl->lock_patience = patience;
+	return rc;
 }
 
 static int child_ask(struct helper *h, const struct paxosnl_member *source, struct snapshot *s)

@@ -93,6 +93,7 @@ static int helper_loop(struct helper *h, pid_t listener, int lock)
 			if (waitpid(listener, NULL, WNOHANG) && !stop_asked())
 				return fail("the process that serves the members has ended");
 			helper_take_inventory(h);
+			helper_repair(h);
 			helper_expire(h);
 			helper_scrub(h);
 			round_at = now_ms() + ROUND;

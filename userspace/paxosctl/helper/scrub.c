@@ -5,7 +5,6 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
-#include <sys/select.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -27,23 +26,14 @@ static void pass_fail(struct scrub_pass *pass, const char *what, const char *why
 
 static int child_scrub(struct store *st, struct scrub_job *job)
 {
-	const uint32_t patience = st->nl->lock_patience;
-	int fd, rc;
+	const int rc = child_detach(st);
 
-	/*
-	 * A child that hangs on the disk must keep neither the helper's lock nor the module. In the
-	 * service's sandbox, closefrom() finds neither its system call nor /proc, and aborts.
-	 */
-	for (fd = STDERR_FILENO + 1; fd < FD_SETSIZE; fd++)
-		close(fd);
 	setpriority(PRIO_PROCESS, 0, NICENESS);
 	syscall(SYS_ioprio_set, IOPRIO_PROCESS, 0, IOPRIO_LOW);
-	rc = paxosnl_open(&st->nl);
 	if (rc) {
 		pass_fail(&job->pass, "cannot reach the module", strerror(-rc));
 		return EXIT_DONE;
 	}
-	st->nl->lock_patience = patience;
 	return scrub_files(st, job) ? EXIT_DONE : EXIT_ABORTED;
 }
 
@@ -58,6 +48,9 @@ static void scrubber_finish(struct helper *h)
 			     h->st.dir, scrub_file_name(file));
 	if (*r->running.error && strcmp(r->running.error, r->last.error))
 		fail("cannot scrub \"%s\": %s", h->st.name, r->running.error);
+	/* Without the file "sessions", the segments must reach up to the snapshot. */
+	if (r->running.damaged)
+		h->repairer.trim = 0;
 	r->last = r->running;
 	scrub_end(&r->schedule, *r->last.error, wall_ms());
 }

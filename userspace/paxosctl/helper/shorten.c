@@ -143,22 +143,43 @@ static bool helper_keeps_side(struct helper *h, const struct trim_view *v)
 	return !paxosnl_group_get(h->st.nl, h->st.name, &g) && !source_may_send(h->st.nl->standing);
 }
 
+/*
+ * Have the values up to @to flushed, here or else on a majority of the voters. Returns 1 for the
+ * latter, 0, or a negative errno. A failed write is repeated only once a round. P22b
+ */
 static int helper_spill(struct helper *h, uint64_t to)
 {
-	const int rc = spill_values(&h->st, to, true);
+	struct unspilled *u = &h->unspilled;
+	int rc;
 
-	h->limiter.has_spill_failed |= rc == -ENOSPC;
-	return rc;
+	if (now_ms() >= u->retry_at) {
+		rc = spill_values(&h->st, to, true);
+		if (!rc)
+			return 0;
+		h->limiter.has_spill_failed |= rc == -ENOSPC;
+		snprintf(u->why, sizeof(u->why), "%s", paxosnl_error(h->st.nl));
+		u->retry_at = now_ms() + ROUND;
+		h->repairer.trim = 0;
+	} else if (u->is_refused) {
+		return -EBUSY;
+	}
+	rc = stocks_allow_trim(&h->st, to, u->why);
+	u->is_refused = rc == -ENOSPC;
+	if (u->is_refused)
+		u->retry_at = now_ms() + ROUND;
+	return rc ? : 1;
 }
 
 static int helper_trim_by_plan(struct helper *h, struct snapshot *s, const struct trim_plan *plan)
 {
 	const uint32_t policy = h->st.group.trim_policy;
 	struct store *st = &h->st;
-	const int rc = (policy == PAXOS_TRIM_AUTO ? helper_spill(h, plan->limit) : 0) ? :
-		       plan_prepare(st, s, plan) ? :
+	const int spilled = policy == PAXOS_TRIM_AUTO ? helper_spill(h, plan->limit) : 1;
+	const int rc = MIN(spilled, 0) ? : plan_prepare(st, s, plan) ? :
 		       paxosnl_group_trim(st->nl, st->name, plan->limit, false);
 
+	if (!rc && !spilled && h->repairer.trim == st->group.trim)
+		h->repairer.trim = plan->limit;
 	return rc || policy != PAXOS_TRIM_KEEP ? rc : spill_discard(st, plan->limit);
 }
 

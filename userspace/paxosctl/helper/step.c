@@ -122,6 +122,7 @@ void helper_release(struct helper *h)
 	child_end(&h->child);
 	helper_end_scrub(h);
 	helper_end_limit(h);
+	helper_end_repair(h);
 	segment_list_free(&h->inventory.list);
 	step_keep(h, 0);
 }

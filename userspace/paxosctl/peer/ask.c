@@ -135,6 +135,8 @@ uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_N
 
 static int call_patience(const struct call *c, uint64_t want, uint64_t least)
 {
+	if (want == WANT_STOCK)
+		return HOLDINGS_S;
 	if (want != WANT_HOLDINGS)
 		return SEARCH_S;
 	return c->step == ASKING && least < HOLDINGS_QUICK ? VERIFY_S : HOLDINGS_S;
@@ -166,6 +168,8 @@ static int call_step(struct call *c, struct store *st, uint64_t want, uint64_t l
 			return transfer_get_holdings(&c->t, &r->has);
 		if (want == WANT_COMPARE)
 			return compare_ask(&c->t, st, c->node, &r->compared);
+		if (want == WANT_STOCK)
+			return stock_receive(&c->t, &r->stock);
 		if (want == WANT_STATUS)
 			return call_get_status(c, r);
 		return transfer_get(&c->t, &r->number, sizeof(r->number));

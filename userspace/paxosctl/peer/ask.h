@@ -4,6 +4,7 @@
 #define PAXOSCTL_ASK_H
 
 #include "logic/source.h"
+#include "policy/stock.h"
 #include "transfer.h"
 
 enum presence {
@@ -18,6 +19,7 @@ struct reply {
 	uint64_t number;	/* for WANT_ANSWER and _LEAD, big-endian, or status_told() */
 	struct holdings has;	/* the answer to WANT_HOLDINGS */
 	struct source_answer compared;	/* and to WANT_COMPARE */
+	struct stock stock;	/* and to WANT_STOCK; the caller frees its ranges */
 };
 
 /*
@@ -32,7 +34,7 @@ void ask_presence(uint32_t group_id, const struct paxosnl_path *path,
 uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_NODE_MAX],
 		    uint64_t whom);
 
-/* Ask @member[i] for each bit i of @whom at once, with any WANT_* but _START and _MOVE. */
+/* Ask @member[i] for each bit i of @whom at once, with any WANT_* that has a &struct reply. */
 void ask_all(struct store *st, const struct paxosnl_member *member, uint64_t whom, uint64_t want,
 	     uint64_t least, struct reply *reply);
 
@@ -75,6 +77,10 @@ uint32_t snapshot_kept_elsewhere(const struct store *st);
 [[nodiscard]]
 int compare_check_fetched(struct store *st, const struct paxosnl_member *member, uint64_t instance);
 
+/* Likewise before a segment is kept. @sees_mark is as in &struct source_receiver. */
+[[nodiscard]]
+int compare_check_segment(struct store *st, const struct paxosnl_member *member, bool sees_mark);
+
 /* Compare with @all[i] for each bit i of @whom. Returns true if one of them is marked. */
 bool compare_with_members(struct store *st, const struct paxosnl_member *all, uint64_t whom);
 
@@ -83,6 +89,11 @@ bool compare_with_members(struct store *st, const struct paxosnl_member *all, ui
 int compare_ask(struct transfer *t, struct store *st, uint32_t node, struct source_answer *answer);
 [[nodiscard]] int compare_answer(struct store *st, const struct transfer_log *log,
 				 struct transfer_compared *answer);
+
+/* stock.c */
+
+[[nodiscard]] int stock_send(struct transfer *t, const struct stock *s);
+[[nodiscard]] int stock_receive(struct transfer *t, struct stock *s);
 
 /* hashes.c */
 

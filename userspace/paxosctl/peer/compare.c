@@ -119,11 +119,17 @@ static int compare_note_copy(struct store *st, const struct source_answer *answe
 	return rc == -EOPNOTSUPP ? 0 : rc;
 }
 
-int compare_check_source(struct store *st, const struct paxosnl_member *member)
+/* The log has the segment's instances already, so the node copies no history. */
+int compare_check_segment(struct store *st, const struct paxosnl_member *member, bool sees_mark)
 {
 	struct source_answer answer;
 
-	return store_update(st) ? : compare_judge(st, member, false, &answer);
+	return store_update(st) ? : compare_judge(st, member, sees_mark, &answer);
+}
+
+int compare_check_source(struct store *st, const struct paxosnl_member *member)
+{
+	return compare_check_segment(st, member, false);
 }
 
 int compare_check_offer(struct store *st, const struct paxosnl_member *member,

@@ -5,7 +5,8 @@
  * continues where an earlier one ended, even if the earlier transfer had another source.
  *
  * Each message has an authentication tag. The blocks need no tags, because the checksums in the
- * index protect them. In an encrypted transfer, each block is a message, see record.c.
+ * index protect them. In an encrypted transfer, each block is a message, see record.c. So is each
+ * block of a segment, whose checksums are not cryptographic.
  */
 #include <endian.h>
 #include <errno.h>
@@ -15,11 +16,13 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/param.h>
 #include <unistd.h>
 
 #include "netlink/nl.h"
 #include "record.h"
+#include "snapshot/segment.h"
 #include "transfer.h"
 #include "util/progress.h"
 
@@ -226,16 +229,26 @@ int transfer_check_form(const struct transfer *t, struct store *st)
 	return rc == -EPROTONOSUPPORT ? rc : 0;
 }
 
-[[nodiscard]]
-static int transfer_put_block(struct transfer *t, struct store *st, const void *bytes,
-			      size_t length)
+static bool transfer_tags_blocks(const struct transfer *t, const struct snapshot *s)
 {
-	if (t->key.encrypted)
-		return transfer_put(t, bytes, length);
-	return transfer_check_form(t, st) ? : transfer_write(t, bytes, length, 0);
+	return t->key.encrypted || s->segment;
 }
 
-/* The receiver verifies each block, and gives up at a damaged one. Only then look for it here. */
+[[nodiscard]]
+static int transfer_put_block(struct transfer *t, struct store *st, const struct snapshot *s,
+			      uint64_t block, const void *bytes)
+{
+	const size_t length = snapshot_block_length(s, block);
+
+	return transfer_check_form(t, st) ? :
+	       transfer_tags_blocks(t, s) ? transfer_put(t, bytes, length) :
+					    transfer_write(t, bytes, length, 0);
+}
+
+/*
+ * The receiver verifies each block, and gives up at a damaged one. Only then look for it here. The
+ * caller deals with the error of a segment, which is in &snapshot.error.
+ */
 int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *s)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
@@ -252,12 +265,14 @@ int transfer_send_blocks(struct transfer *t, struct store *st, struct snapshot *
 				store_note_need(st);
 			damage = snapshot_read_unverified(s, s->fd, i, bytes);
 			rc = damage ? : store_check_recall(st, t->recalls) ? :
-			     transfer_put_block(t, st, bytes, snapshot_block_length(s, i));
+			     transfer_put_block(t, st, s, i, bytes);
 		}
 	}
 	for (; rc && !damage && first < i; first++)
 		damage = snapshot_read_block(s, s->fd, first, bytes);
-	return damage ? store_unreadable(st, s, damage) : rc;
+	if (s->segment)
+		s->error = damage;
+	return damage && !s->segment ? store_unreadable(st, s, damage) : rc;
 }
 
 /*
@@ -379,6 +394,18 @@ int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s)
 	return transfer_await(t, st, LEAST_BIAS + st->group.log_size, WANT_START, s);
 }
 
+/* Like transfer_ask(), for the segment with values whose range includes @instance. */
+int transfer_ask_segment(struct transfer *t, struct store *st, uint64_t instance,
+			 struct snapshot *s)
+{
+	const int rc = transfer_await(t, st, LEAST_BIAS + instance, WANT_SEGMENT, s);
+
+	if (!rc && (s->segment != SEGMENT_VALUES || s->body > SEGMENT_BYTES ||
+		    instance <= s->after || instance > s->instance))
+		return -EPROTO;
+	return rc;
+}
+
 int transfer_ask_move(struct transfer *t, struct store *st, const struct transfer_move *move,
 		      struct transfer_moved *answer)
 {
@@ -473,7 +500,7 @@ static int transfer_fetch(struct transfer *t, struct snapshot *s, uint64_t first
 	for (i = first; i < first + count && !rc; i++) {
 		const size_t length = snapshot_block_length(s, i);
 
-		rc = (t->key.encrypted ? transfer_get : transfer_read)(t, bytes, length);
+		rc = (transfer_tags_blocks(t, s) ? transfer_get : transfer_read)(t, bytes, length);
 		if (!rc && !snapshot_block_is_intact(s, i, bytes))
 			rc = -EBADMSG;
 		rc = rc ? : snapshot_write_block(s->fd, bytes, length, i);
@@ -575,6 +602,21 @@ int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s)
 	if (ftruncate(s->fd, (off_t)s->body))
 		return -errno;
 	return snapshot_write_at(s->fd, s->index, s->index_length, s->body);
+}
+
+/* Receive the blocks of the segment @s into memory, because only a part of it may be needed. */
+int transfer_receive_segment(struct transfer *t, struct store *st, struct snapshot *s)
+{
+	int rc;
+
+	s->fd = memfd_create("segment", MFD_CLOEXEC);
+	if (s->fd < 0)
+		return -errno;
+	rc = transfer_fill(t, st, s, &(struct snapshot){ .fd = -1 });
+	progress_end();
+	if (!rc)
+		transfer_end(t);
+	return rc;
 }
 
 /* Make @s the node's snapshot. The one that it replaces may have the sessions of the trim point. */

@@ -116,6 +116,8 @@ struct transfer_compared {
 #define WANT_STATUS	6	/* how is the source? See status.h. */
 #define WANT_LEAD	7	/* a question of a leadership transfer, see lead.h */
 #define WANT_COMPARE	8	/* compare the receiver's log */
+#define WANT_SEGMENT	9	/* the segment that has the instance in @least */
+#define WANT_STOCK	10	/* its &struct stock, with the values up to @least flushed */
 #define WANT_ROOM	11	/* how many bytes may the source's segments still gain? */
 
 /* Added to the answer to WANT_ROOM. A lower answer means that the source does not know. */
@@ -183,6 +185,8 @@ int transfer_want(struct transfer *t, struct store *st, uint64_t least, uint64_t
 [[nodiscard]]
 int transfer_ask(struct transfer *t, struct store *st, uint64_t least, struct snapshot *s);
 [[nodiscard]] int transfer_ask_start(struct transfer *t, struct store *st, struct snapshot *s);
+[[nodiscard]] int transfer_ask_segment(struct transfer *t, struct store *st, uint64_t instance,
+				       struct snapshot *s);
 [[nodiscard]] int transfer_get_holdings(struct transfer *t, struct holdings *h);
 [[nodiscard]] int transfer_compare(struct transfer *t, const struct transfer_log *log,
 				   struct transfer_compared *answer);
@@ -192,6 +196,8 @@ int transfer_ask_move(struct transfer *t, struct store *st, const struct transfe
 uint64_t transfer_round_trip(const struct transfer *t);
 void transfer_end(struct transfer *t);
 [[nodiscard]] int transfer_receive(struct transfer *t, struct store *st, struct snapshot *s);
+[[nodiscard]]
+int transfer_receive_segment(struct transfer *t, struct store *st, struct snapshot *s);
 [[nodiscard]]
 int transfer_keep(const struct transfer *t, struct store *st, const struct snapshot *s);
 

@@ -128,11 +128,15 @@ bool rebuild_sees_writes(const struct rebuild *r, uint64_t now)
  */
 uint32_t rebuild_share(const struct rebuild *r, bool filling, uint32_t setting, uint64_t now)
 {
-	if (r->hurries || filling || !rebuild_sees_writes(r, now))
-		return 100;
-	if (setting)
-		return setting;
-	return r->attempt.began_at ? SHARE_DEMANDED : SHARE_DEFAULT;
+	if (!setting && r->attempt.began_at)
+		setting = SHARE_DEMANDED;
+	return r->hurries || filling ? 100 : rebuild_background_share(r, setting, now);
+}
+
+/* Likewise for a transfer that no trim waits for. */
+uint32_t rebuild_background_share(const struct rebuild *r, uint32_t setting, uint64_t now)
+{
+	return rebuild_sees_writes(r, now) ? setting ? : SHARE_DEFAULT : 100;
 }
 
 /*

@@ -244,6 +244,7 @@ unsigned int rebuild_step(struct rebuild *r, const struct rebuild_view *v,
 			  const struct rebuild_event *e, uint64_t now);
 bool rebuild_is_calm(const struct rebuild *r, const struct rebuild_view *v);
 bool rebuild_needs_state(const struct rebuild_view *v);
+uint32_t rebuild_background_share(const struct rebuild *r, uint32_t setting, uint64_t now);
 uint32_t rebuild_share(const struct rebuild *r, bool filling, uint32_t setting, uint64_t now);
 uint64_t rebuild_start_prefix(const struct rebuild *r, const struct rebuild_view *v);
 void rebuild_note_prefix(struct rebuild *r, uint64_t prefix, uint64_t now);

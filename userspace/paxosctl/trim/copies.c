@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Finds out whether the other hosts have what one node has: its log, and a state of the application
- * from which their logs go on. A host that does not answer has nothing.
+ * from which their logs go on, and its kept values. A host that does not answer has nothing.
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "policy/heirs.h"
 #include "trim.h"
@@ -170,17 +172,47 @@ static void copies_need_quorum(struct copies *c)
 	c->heirs.window = g->window;
 }
 
-/* Refuse if only this node may have its log. With @snapshots, also if only it may have a state. */
-int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots)
+/* Refuse if only the node has some kept values. The others may just be fetching them. */
+static int copies_allow_values(struct copies *c)
 {
-	struct copies c = { .purpose = snapshots ? FOR_ERASURE : FOR_DELETION };
-	const int rc = copies_begin(ctl, &c, name) ? : snapshots ? copies_read_own(&c) : EXIT_DONE;
+	const uint64_t end = now_ms() + SILENT_MS;
+	uint64_t sole;
 
-	if (rc || !(c.heirs.end || c.heirs.has_state))
-		return rc;
-	if (c.purpose == FOR_ERASURE)
-		copies_need_quorum(&c);
-	switch (copies_await(ctl, &c, NULL)) {
+	while ((sole = stocks_survey_sole(&c->st, c->node)) && now_ms() < end)
+		poll(NULL, 0, AGAIN_MS);
+	if (!sole)
+		return EXIT_DONE;
+	fail("node %u may have the last copy of the values of \"%s\" from instance %" PRIu64
+	     " on, because no other member answers that it has them: start the members and their services, or give the values up with \"paxosctl log trim\" there, or run \"paxosctl backup save\" there and add \"force\"",
+	     c->node, c->st.name, sole);
+	return EXIT_REFUSED;
+}
+
+/* No member is known to have the segments of other logs, so they must outlast the node's files. */
+static int copies_keep_foreign(struct ctl *ctl, struct store *st)
+{
+	struct segments all __attribute__((cleanup(segments_close))) = { .st = NULL };
+	char path[PATH_MAX];
+	int rc;
+
+	if (access(store_path(st, SEGMENT_LOCK, path), F_OK))
+		return EXIT_DONE;
+	rc = segments_open(&all, st);
+	/* A node that has not joined can judge no segment, so all of them stay. */
+	if (!rc || rc == -ENODATA)
+		rc = segments_lock(&all) ? : segments_set_foreign_aside(&all);
+	return rc ? fail_kernel(ctl->nl, "group \"%s\"", st->name) : EXIT_DONE;
+}
+
+static int copies_allow_log(struct ctl *ctl, struct copies *c)
+{
+	const char *name = c->st.name;
+
+	if (!c->heirs.end && !c->heirs.has_state)
+		return EXIT_DONE;
+	if (c->purpose == FOR_ERASURE)
+		copies_need_quorum(c);
+	switch (copies_await(ctl, c, NULL)) {
 	case LACKS_NOTHING:
 		return EXIT_DONE;
 	case LACKS_LOG:
@@ -197,9 +229,22 @@ int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots)
 		break;
 	default:
 		fail("this host may have the last state of the application of \"%s\", because no member's service answers that it has one: copy \"%s/snapshot\" to a member for \"paxosctl snapshot install %s file PATH\", or run \"paxosctl backup save %s FILE stale\" and add \"force\"",
-		     name, c.st.dir, name, name);
+		     name, c->st.dir, name, name);
 	}
 	return EXIT_REFUSED;
+}
+
+/*
+ * Refuse if only this node may have its log or its kept values. With @snapshots, also if only it
+ * may have a state.
+ */
+int copies_allow_deletion(struct ctl *ctl, const char *name, bool snapshots)
+{
+	struct copies c = { .purpose = snapshots ? FOR_ERASURE : FOR_DELETION };
+
+	return copies_begin(ctl, &c, name) ? : (snapshots ? copies_read_own(&c) : EXIT_DONE) ? :
+	       copies_allow_log(ctl, &c) ? : copies_allow_values(&c) ? :
+	       snapshots ? copies_keep_foreign(ctl, &c.st) : EXIT_DONE;
 }
 
 /* Returns false if it is not known what the node has. */
@@ -232,7 +277,7 @@ int copies_allow_removal(struct ctl *ctl, const char *name, uint32_t node)
 	lack = copies_await(ctl, &c, member.node ? &member : NULL);
 	/* The kernel refuses the change if too few voters are up. */
 	if (lack == LACKS_NOTHING || lack == LACKS_LOG)
-		return EXIT_DONE;
+		return copies_allow_values(&c);
 	if (lack == LACKS_START)
 		fail("only node %u has the oldest entries of \"%s\": wait for the others' next trim, or run \"paxosctl backup save\" there and add \"force\"",
 		     node, name);
@@ -280,6 +325,21 @@ static void copies_collect(struct ctl *ctl, const char *name)
 		     keeper, name);
 }
 
+/* After a recovery, no voter has the values that this node lacks, so it would bury them. */
+static void copies_collect_values(struct ctl *ctl, const char *name)
+{
+	struct refill_job job = { .buries = false };
+	struct store st;
+
+	if (store_init(&st, ctl->nl, name) || st.group.trim_policy != PAXOS_TRIM_AUTO ||
+	    !st.group.has_identity || stock_last_kept(&st, 0, &job.needed) || !job.needed)
+		return;
+	refill_run(&st, &job);
+	if (!job.is_whole)
+		fail("warning: this node lacks kept values, and cannot take them from a member%s%s: run \"paxosctl backup save %s FILE stale\" on the other hosts before you delete the old group",
+		     *job.error ? ": " : "", job.error, name);
+}
+
 /* The policy may have changed since the trim, and a file that cannot be read proves no state. */
 static bool copies_are_passed(struct ctl *ctl, const char *name)
 {
@@ -303,6 +363,7 @@ int copies_allow_recovery(struct ctl *ctl, const char *name, bool force)
 		poll(NULL, 0, AGAIN_MS);
 	if (!leader_of(ctl, name)) {
 		copies_collect(ctl, name);
+		copies_collect_values(ctl, name);
 	} else if (!force && copies_are_passed(ctl, name)) {
 		fail("cannot recover group \"%s\": it has a leader, and can go on", name);
 		return EXIT_REFUSED;

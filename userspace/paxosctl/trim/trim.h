@@ -48,6 +48,44 @@ uint64_t spill_reserve(const struct store *st);
 [[nodiscard]] int spill_values(struct store *st, uint64_t to, bool trims);
 [[nodiscard]] int spill_discard(struct store *st, uint64_t to);
 
+/* stock.c */
+
+void stock_read(struct store *st, uint64_t flush, struct stock *s);
+[[nodiscard]] int stock_last_kept(struct store *st, uint64_t to, uint64_t *last);
+void stocks_ask(struct stocks *all, struct survey *sv, uint64_t whom, uint64_t flush);
+void stocks_add_own(struct stocks *all, struct store *st, uint64_t flush);
+void stocks_free(struct stocks *all);
+uint64_t stocks_survey_sole(struct store *st, uint32_t node);
+[[nodiscard]] int stocks_allow_trim(struct store *st, uint64_t to, const char *why);
+
+/* refill.c */
+
+/**
+ * struct refill_job - the task of refill_run(), and from @fetched on its result
+ * @needed: the node must have the kept values up to this instance
+ * @leader: this node is the last choice as a source, 0 = none
+ * @buries: write tombstones for the values that no voter has
+ * @pause: as in &struct transfer, but it cannot abort
+ * @data: passed to @pause
+ * @fetched: end of the last range that was fetched, 0 = none
+ * @lost: end of the last range that was buried as lost, 0 = none
+ * @is_whole: no hole is left
+ * @error: why a range could not be fetched or written, empty = no error
+ */
+struct refill_job {
+	uint64_t needed;
+	uint32_t leader;
+	bool buries;
+	bool (*pause)(uint64_t took, void *data);
+	void *data;
+	uint64_t fetched;
+	uint64_t lost;
+	bool is_whole;
+	char error[ERROR_MAX];
+};
+
+void refill_run(struct store *st, struct refill_job *job);
+
 /* holdings.c */
 
 void holdings_share(void);

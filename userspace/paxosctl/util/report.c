@@ -47,9 +47,15 @@ const char *report_dir(void)
 	return dir;
 }
 
+/* Other releases read the files too, so a further trouble must not shift the numbers. */
+static int report_number(int kind)
+{
+	return kind == TROUBLE_SEGMENTS ? 64 : kind - (kind > TROUBLE_SEGMENTS);
+}
+
 static const char *report_path(const char *group, int kind, char path[PATH_MAX])
 {
-	snprintf(path, PATH_MAX, "%s/" REPORT_NAME, report_dir(), group, kind);
+	snprintf(path, PATH_MAX, "%s/" REPORT_NAME, report_dir(), group, report_number(kind));
 	return path;
 }
 
@@ -141,7 +147,7 @@ unsigned int report_find_troubles(const char *group)
 	if (dir < 0)
 		return 0;
 	for (kind = 0; kind < TROUBLES; kind++) {
-		snprintf(name, sizeof(name), REPORT_NAME, group, kind);
+		snprintf(name, sizeof(name), REPORT_NAME, group, report_number(kind));
 		if (!fstatat(dir, name, &file, 0))
 			found |= 1u << kind;
 	}
@@ -359,6 +365,7 @@ bool report_read_verdict(const char *group, struct verdict *v)
 void report_each_verdict(void (*visit)(const char *group, const struct verdict *v, void *data),
 			 void *data)
 {
+	const uint64_t number = (uint64_t)report_number(VERDICT);
 	DIR *dir = opendir(report_dir());
 	struct dirent *entry;
 	struct verdict v;
@@ -367,7 +374,7 @@ void report_each_verdict(void (*visit)(const char *group, const struct verdict *
 
 	while (dir && (entry = readdir(dir))) {
 		at = strchr(entry->d_name, '@');
-		if (!at || !number_parse(at + 1, VERDICT, VERDICT, &kind))
+		if (!at || !number_parse(at + 1, number, number, &kind))
 			continue;
 		*at = '\0';
 		if (name_valid(entry->d_name) && report_read_verdict(entry->d_name, &v))
