@@ -148,6 +148,9 @@ static void end_snapshots(struct part *p, struct store *st, struct scrub_pass *p
 	else if (f.damaged)
 		part_end(p, DAMAGED, "no snapshot has replaced %s/%s yet", st->dir,
 			 scrub_aside_name(SCRUB_SNAPSHOT));
+	else if (unreplaced >> SCRUB_SEGMENTS & 1)
+		part_end(p, DAMAGED, "no member has replaced %s/%s yet", st->dir,
+			 scrub_aside_name(SCRUB_SEGMENTS));
 	else if (store_keeps_rejected(st))
 		part_end(p, DAMAGED,
 			 "the application has rejected a snapshot, and has no replacement yet");

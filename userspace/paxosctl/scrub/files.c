@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Verifies the snapshot files of a node as they are on the disk, and sets damaged ones aside. The
- * application and the helper replace a missing file as they always do. This runs in a child of the
- * helper, and holds no lock while it reads.
+ * Verifies the snapshot files and segments of a node as they are on the disk, and sets damaged ones
+ * aside. The application and the helper replace a missing file as they always do. This runs in a
+ * child of the helper, and holds no lock while it reads.
  */
 #include <assert.h>
 #include <errno.h>
@@ -17,6 +17,7 @@
 #include "files.h"
 #include "netlink/nl.h"
 #include "snapshot/medium.h"
+#include "snapshot/segment.h"
 
 #define REREAD_PAUSE	100000	/* microseconds until an unreadable block gets its second try */
 #define ATTEMPTS	3	/* files that a requested scrub reads while saves replace them */
@@ -28,6 +29,7 @@ static const struct {
 	[SCRUB_SESSIONS] = { "sessions", "damaged.sessions" },
 	[SCRUB_DURABLE] = { "durable", "damaged.durable" },
 	[SCRUB_SNAPSHOT] = { "snapshot", "damaged" },
+	[SCRUB_SEGMENTS] = { SEGMENT_PREFIX "N", SEGMENT_DAMAGED_PREFIX "N" },
 };
 
 const char *scrub_file_name(enum scrub_file file)
@@ -46,19 +48,19 @@ unsigned int scrub_find_aside(const struct store *st)
 	unsigned int found = 0, file;
 	char path[PATH_MAX];
 
-	for (file = 0; file < SCRUB_FILES; file++)
+	for (file = 0; file < SCRUB_SEGMENTS; file++)
 		if (!access(store_path(st, files[file].aside, path), F_OK))
 			found |= 1u << file;
-	return found;
+	return found | (unsigned int)segments_have_damage(st) << SCRUB_SEGMENTS;
 }
 
-/* Get those bits of scrub_find_aside() whose file is still missing. */
+/* Get those bits of scrub_find_aside() whose file is missing. A repair deletes a damaged segment. */
 unsigned int scrub_find_unreplaced(const struct store *st)
 {
 	unsigned int found = scrub_find_aside(st), file;
 	char path[PATH_MAX];
 
-	for (file = 0; file < SCRUB_FILES; file++)
+	for (file = 0; file < SCRUB_SEGMENTS; file++)
 		if (!access(store_path(st, files[file].name, path), F_OK))
 			found &= ~(1u << file);
 	return found;
@@ -127,6 +129,9 @@ static int verify_blocks(const struct snapshot *s, struct scrub_job *job, uint64
 		else if (!rc && block + 1 < blocks && is_deleted(s->fd))
 			rc = -ESTALE;
 	}
+	/* The next segment follows at once, and may have just one block. */
+	if (!rc && s->segment)
+		usleep((useconds_t)pause);
 	free(bytes);
 	return rc;
 }
@@ -215,7 +220,7 @@ static uint64_t bytes_from(const struct store *st, enum scrub_file file)
 	uint64_t bytes = 0;
 	struct stat status;
 
-	for (; file < SCRUB_FILES; file++)
+	for (; file < SCRUB_SEGMENTS; file++)
 		if (!stat(store_path(st, files[file].name, path), &status))
 			bytes += (uint64_t)status.st_size;
 	return bytes;
@@ -238,21 +243,107 @@ static int scrub_latest(struct store *st, enum scrub_file file, struct scrub_job
 	return (rc == -ESTALE || rc == -EMEDIUMTYPE) && !job->requested ? 0 : rc;
 }
 
+/* Returns 0, also for damage or a segment that has gone, or a negative errno. */
+static int scrub_segment(struct segments *all, const struct segment_info *info,
+			 struct scrub_job *job)
+{
+	struct snapshot s __attribute__((cleanup(snapshot_close)));
+	char name[SEGMENT_NAME_MAX];
+	struct store *st = all->st;
+	int rc = segment_open(all, segment_name(info->after, info->last, name), &s);
+
+	if (rc)
+		return rc == -ENOENT || rc == -ESTALE ? 0 : rc;
+	rc = verify_blocks(&s, job, &(uint64_t){ 0 });
+	if (is_damage(rc)) {
+		job->pass.damaged |= 1u << SCRUB_SEGMENTS;
+		rc = segment_unreadable(all, &s, -EBADMSG);
+		return rc == -ENOENT ? 0 : rc;
+	}
+	if (rc == -EBUSY)
+		return nl_errorf(st->nl, rc, "cannot verify %s/%s: " MEDIUM_CACHED_TEXT, st->dir, name);
+	return rc && rc != -ESTALE ? store_error(st, rc, "read", name) : 0;
+}
+
+static int count_cb(const char *name, uint64_t instance, void *count)
+{
+	(void)name;
+	(void)instance;
+	++*(size_t *)count;
+	return 0;
+}
+
+/* The listing sets a segment with a damaged index aside. */
+static int list_segments(struct segments *all, struct scrub_job *job, struct segment_list *list)
+{
+	size_t before = 0, after = 0;
+	int rc;
+
+	segments_each_damaged(all->st, count_cb, &before);
+	rc = segments_list(all, list);
+	segments_each_damaged(all->st, count_cb, &after);
+	if (after > before)
+		job->pass.damaged |= 1u << SCRUB_SEGMENTS;
+	return rc;
+}
+
+static void note_error(struct store *st, struct scrub_pass *pass)
+{
+	snprintf(pass->error, sizeof(pass->error), "%.255s", paxosnl_error(st->nl));
+}
+
+/* Segments that are written meanwhile wait for the next scrub. */
+static int scrub_segments(struct store *st, struct scrub_job *job)
+{
+	struct segment_list list __attribute__((cleanup(segment_list_free))) = { .items = NULL };
+	struct segments all __attribute__((cleanup(segments_close))) = { .st = NULL };
+	struct scrub_pass *pass = &job->pass;
+	char path[PATH_MAX];
+	int rc;
+
+	if (access(store_path(st, SEGMENT_LOCK, path), F_OK))
+		return 0;
+	rc = segments_open(&all, st) ? : list_segments(&all, job, &list);
+	if (rc)
+		return rc;
+	if (pass->digest != DIGEST_SEGMENTS)
+		pass->block = 0;
+	pass->digest = DIGEST_SEGMENTS;
+	pass->total = pass->done;
+	for (size_t i = 0; i < list.count; i++)
+		pass->total += list.items[i].bytes;
+	for (size_t i = 0; i < list.count; i++) {
+		const struct segment_info *info = &list.items[i];
+		const uint64_t before = pass->done;
+
+		rc = info->last > pass->block ? scrub_segment(&all, info, job) : 0;
+		if (rc == -ECANCELED)
+			return rc;
+		if (rc)
+			note_error(st, pass);
+		pass->done = before + info->bytes;
+		pass->block = MAX(pass->block, info->last);
+	}
+	return 0;
+}
+
 /* Go on with @job->pass, which is zero for a new scrub. Returns false if the helper has aborted. */
 bool scrub_files(struct store *st, struct scrub_job *job)
 {
 	struct scrub_pass *pass = &job->pass;
-	enum scrub_file file;
+	enum scrub_file file = pass->digest == DIGEST_SEGMENTS ? SCRUB_SEGMENTS : 0;
 	int rc;
 
-	pass->done = 0;
-	*pass->error = '\0';
-	for (file = 0; file < SCRUB_FILES; file++) {
-		rc = scrub_latest(st, file, job);
+	pass->done = bytes_from(st, 0) - bytes_from(st, file);
+	/* An error about an earlier file stays, because that file is not read again. */
+	if (!file)
+		*pass->error = '\0';
+	for (; file < SCRUB_FILES; file++) {
+		rc = file == SCRUB_SEGMENTS ? scrub_segments(st, job) : scrub_latest(st, file, job);
 		if (rc == -ECANCELED)
 			return false;
 		if (rc)
-			snprintf(pass->error, sizeof(pass->error), "%.255s", paxosnl_error(st->nl));
+			note_error(st, pass);
 	}
 	return true;
 }

@@ -7,14 +7,16 @@
 #include "snapshot/snapshot.h"
 #include "util/paxosctl.h"
 
-enum scrub_file { SCRUB_SESSIONS, SCRUB_DURABLE, SCRUB_SNAPSHOT, SCRUB_FILES };
+#define DIGEST_SEGMENTS	1
+
+enum scrub_file { SCRUB_SESSIONS, SCRUB_DURABLE, SCRUB_SNAPSHOT, SCRUB_SEGMENTS, SCRUB_FILES };
 
 /**
  * struct scrub_pass - how far one scrub of the files has got
  * @done: bytes that it has verified
  * @total: bytes of all files
- * @digest: snapshot_digest() of the file "snapshot"
- * @block: the next block of that file, at which an interrupted scrub resumes
+ * @digest: snapshot_digest() of the file "snapshot"; DIGEST_SEGMENTS once the segments have begun
+ * @block: an interrupted scrub resumes at this block of that file, or above this instance
  * @damaged: bit N is set if it has found enum scrub_file N damaged
  * @error: why a file could not be verified or set aside, empty = no error
  */
