@@ -106,6 +106,11 @@ static void bulk_advise(const struct bulk *b)
 
 	if (bulk_continues(b) && b->replaced)
 		note(b->ctl, "run the same command again to append those that are lost");
+	else if (b->too_long == applied + 1 && !b->replaced)
+		note(b->ctl, "%" PRIu64 " lines are appended: shorten line %" PRIu64
+		     " and repeat the command with \"from %" PRIu64
+		     "\", or leave that line out with \"from %" PRIu64 "\"", applied, b->too_long,
+		     b->too_long, b->too_long + 1);
 	else if (bulk_continues(b) && b->record.read)
 		note(b->ctl, "run the same command again on this host to continue after line %"
 		     PRIu64, applied);

@@ -66,6 +66,7 @@ struct bulk_record {
  * @submitted: the input fits the state file, so the run has begun to submit
  * @earlier: number of lines that were in the log before this run
  * @doubtful: number of lines whose outcome is not known
+ * @too_long: the line that has ended the run because no value can have it, 0 = none
  * @replaced: the log was replaced during this run, and may lack lines
  */
 struct bulk {
@@ -77,6 +78,7 @@ struct bulk {
 	bool submitted;
 	uint64_t earlier;
 	uint64_t doubtful;
+	uint64_t too_long;
 	bool replaced;
 };
 

@@ -3,6 +3,8 @@
 #ifndef PAXOSCTL_LOG_H
 #define PAXOSCTL_LOG_H
 
+#include <string.h>
+
 #include "driver/gate.h"
 #include "util/paxosctl.h"
 
@@ -49,6 +51,7 @@ struct bulk;
 
 bool bulk_continues(const struct bulk *b);
 void bulk_line(struct bulk *b, const char *bytes, size_t length, bool open);
+void bulk_refuse_line(struct bulk *b);
 void bulk_result(struct bulk *b, const struct paxosnl_receipt *receipt);
 [[nodiscard]] int bulk_save(struct bulk *b, const struct paxosnl_session *session);
 
@@ -88,6 +91,11 @@ struct submit_order {
 	const char *topic;
 	struct bulk *bulk;
 };
+
+static inline size_t submit_value_max(const struct submit_order *order)
+{
+	return PAXOS_VALUE_MAX - (order->topic ? 1 + strlen(order->topic) : 0);
+}
 
 int fail_unwritten(const struct ctl *ctl, const char *why, const char *group, uint64_t client,
 		   uint64_t first, uint64_t last);

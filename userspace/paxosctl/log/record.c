@@ -74,6 +74,12 @@ void bulk_line(struct bulk *b, const char *bytes, size_t length, bool open)
 	b->record.open = open;
 }
 
+/* The next line of the input is too long. */
+void bulk_refuse_line(struct bulk *b)
+{
+	b->too_long = b->record.read + 1;
+}
+
 void bulk_result(struct bulk *b, const struct paxosnl_receipt *receipt)
 {
 	struct paxosnl_session *s = &b->record.session;

@@ -134,6 +134,34 @@ static int replay_lines(struct bulk *b, struct replay *in)
 	return EXIT_DONE;
 }
 
+/* The user's "from" overrides the state file only to pass one line that no value can have. */
+static int replay_follow_from(struct bulk *b, struct replay *in)
+{
+	struct bulk_record *r = &b->record;
+	const uint64_t line = r->applied + 1;
+	size_t length = 0;
+	bool open;
+
+	if (!b->from || b->from == line)
+		return EXIT_DONE;
+	in->at = in->kept;
+	if (b->from == line + 1 && replay_line(in, &length, &open))
+		return EXIT_USAGE;
+	if (length <= submit_value_max(&b->order)) {
+		note(b->ctl, "continuing at line %" PRIu64 ", as \"%s\" says, not at line %" PRIu64,
+		     line, b->file.path, b->from);
+		return EXIT_DONE;
+	}
+	if (open)
+		return fail("line %" PRIu64 " is too long, and cannot be left out until it ends with a newline",
+			    line);
+	fail("warning: leaving out line %" PRIu64 ", which has %zu bytes", line, length);
+	bulk_line(b, in->bytes + in->at, length, false);
+	bulk_set_applied(b, line, r->session.instance ? : r->since);
+	in->kept = in->at + length + 1;
+	return EXIT_DONE;
+}
+
 /* Skip the lines that the log has, and submit the others. Returns an exit code. */
 int bulk_replay(struct bulk *b)
 {
@@ -141,9 +169,10 @@ int bulk_replay(struct bulk *b)
 	struct replay in = { .bytes = NULL };
 	int rc = replay_lines(b, &in);
 
+	b->earlier = b->record.applied;
+	rc = rc ? : replay_follow_from(b, &in);
 	if (!rc) {
-		b->earlier = b->record.applied;
-		order->line = b->earlier;
+		order->line = b->record.applied;
 		order->input = in.bytes ? in.bytes + in.kept : NULL;
 		order->input_length = in.used - in.kept;
 		/* If the input grows after a line without a newline, the rest is no new line. */

@@ -162,8 +162,5 @@ int bulk_resume(struct bulk *b)
 			r->read = 0;
 		return EXIT_DONE;
 	}
-	if (b->from && b->from != r->applied + 1)
-		note(b->ctl, "continuing at line %" PRIu64 ", as \"%s\" says, not at line %" PRIu64,
-		     r->applied + 1, b->file.path, b->from);
 	return open ? bulk_write(b, true) : EXIT_DONE;
 }

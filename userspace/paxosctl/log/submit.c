@@ -122,7 +122,7 @@ static int submit_add(struct submit *s, const char *bytes, size_t length)
 		return fail_at_limit(&s->writer.gate, s->order->group, s->line);
 	if (rc == -EMSGSIZE)
 		return fail("line %" PRIu64 ": the value is too long, the limit is %zu bytes",
-			    s->line, PAXOS_VALUE_MAX - (topic ? 1 + strlen(topic) : 0));
+			    s->line, submit_value_max(s->order));
 	return rc ? fail("out of memory") : EXIT_DONE;
 }
 
@@ -140,6 +140,8 @@ static int submit_line(struct submit *s, const char *bytes, size_t length, bool 
 	rc = submit_add(s, bytes, length);
 	if (!rc && s->order->bulk)
 		bulk_line(s->order->bulk, bytes, length, open);
+	else if (s->order->bulk && length > submit_value_max(s->order))
+		bulk_refuse_line(s->order->bulk);
 	return rc;
 }
 
