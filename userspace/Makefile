@@ -224,6 +224,7 @@ $(build)/progress_test: override LDFLAGS += \
 	$(addprefix -Wl$(comma)--wrap=,now_ms paxosnl_group_get paxosnl_member_dump)
 $(build)/snapshot_test: override LDFLAGS += $(call wrap,base_derive_key recv fdatasync \
 	sync_file_range tcp_connect_begin paxosnl_member_dump watch_journal)
+$(build)/segment_test: override LDFLAGS += $(call wrap,watch_journal)
 $(build)/helper_test: override LDFLAGS += $(call wrap,paxosnl_group_trim paxosnl_member_dump \
 	paxosnl_channel_open_rights paxosnl_event_read leader_of tcp_listen waitpid poll \
 	leader_abstain)
