@@ -210,7 +210,7 @@ class Group:
 
     def read(self, host, last):
         """Return what a plain reader gets, up to the instance `last`."""
-        reader = Process(host, f"paxosctl log follow {GROUP} once numbered")
+        reader = Process(host, f"paxosctl log follow {GROUP} once numbered from oldest")
         end = time.monotonic() + PATIENCE
         while not reader.wait(0.003) and time.monotonic() < end:
             if f"{last} show\n" in reader.read(0, 8192):
