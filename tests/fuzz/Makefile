@@ -44,6 +44,7 @@ socket := socket.c scratch.c $(O)/tool.a
 
 # These three share the unchanged library and the lower parts of the tool.
 tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup/file.c \
+	$(CTL)/backup/kept.c \
 	$(wildcard $(CTL)/trim/*.c $(CTL)/peer/*.c $(CTL)/policy/*.c) \
 	$(addprefix $(CTL)/,service/answer.c service/transfer.c group/lead_move.c) \
 	$(addprefix $(CORE)/,types/digest.c types/quorum.c journal/ring.c)

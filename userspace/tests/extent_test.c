@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The content of a backup that trims overtake, and whether it omits values of other topics. */
+/* The content of a backup that trims overtake, and the ranges of its kept values. */
 #include "backup/extent.h"
-#include "logic/topic.h"
+#include "backup/range.h"
 #include "tap.h"
 
 #define END	5
@@ -33,26 +33,62 @@ static void whole_log_comes_first_and_the_state_alone_last(void)
 	check(extent_of_try(EXTENT_TRIES - 1, false) == EXTENT_STATE);
 }
 
-static void only_values_of_other_topics_are_omitted(void)
-{
-	struct topics all = { NULL };
+/* The node's files: values up to 10, a hole, two tombstones, and values from 41 to 60. */
+static struct segment_info files[] = {
+	{ .after = 0, .last = 10, .kind = SEGMENT_VALUES },
+	{ .after = 20, .last = 30, .kind = SEGMENT_LOST },
+	{ .after = 30, .last = 40, .kind = SEGMENT_LOST },
+	{ .after = 40, .last = 60, .kind = SEGMENT_VALUES },
+};
 
-	topics_raise(&all, "own", 9);
-	check(!topics_have_other(&all, "own", 5) && topics_have_other(&all, "", 5));
-	topics_raise(&all, "other", 2);
-	check(topics_have_other(&all, "own", 5) && !topics_have_other(&all, "*", 5));
-	topics_reset(&all, 0);
-	topics_raise(&all, "", 2);
-	check(topics_have_other(&all, "own", 5) && !topics_have_other(&all, "", 5));
-	/* An earlier release has trimmed up to instance 4, and has noted no topics. */
-	topics_reset(&all, 4);
-	check(!topics_have_other(&all, "own", 5) && topics_have_other(&all, "own", 3));
+static struct ranges plan(size_t count, uint64_t upto, uint64_t start, uint64_t hole)
+{
+	static struct range items[2 * 4 + 1];
+	struct ranges all = { .items = items };
+
+	ranges_plan(&all, &(struct segment_list){ files, count }, upto, start, hole);
+	return all;
+}
+
+static void ranges_tile_the_instances_up_to_the_last_kept_value(void)
+{
+	const struct ranges all = plan(4, 50, 55, RANGE_MISSING);
+	const struct range *r = all.items;
+
+	check(all.count == 4 && ranges_find_missing(&all) == &r[1]);
+	check(r[0].last == 10 && r[0].file == &files[0] && r[1].after == 10 && r[1].last == 20);
+	check(r[2].kind == SEGMENT_LOST && r[2].last == 40);
+	check(r[3].after == 40 && r[3].last == 50 && r[3].file == &files[3]);
+}
+
+static void hole_among_the_entries_is_not_missing(void)
+{
+	struct ranges all = plan(4, 50, 10, RANGE_MISSING);
+
+	check(all.count == 1 && !ranges_find_missing(&all));
+	all = plan(1, 50, 15, RANGE_MISSING);
+	check(all.count == 2 && ranges_end(&all) == 15 && ranges_find_missing(&all));
+}
+
+static void only_discarded_values_fit_the_first_version(void)
+{
+	struct ranges all = plan(0, 50, 50, SEGMENT_DISCARDED);
+
+	check(all.count == 1 && ranges_are_implied(&all));
+	all = plan(4, 0, 50, RANGE_MISSING);
+	check(ranges_are_implied(&all));
+	all = plan(0, 50, 50, RANGE_MISSING);
+	check(!ranges_are_implied(&all));
+	all = plan(1, 10, 50, RANGE_MISSING);
+	check(!ranges_are_implied(&all));
 }
 
 int main(void)
 {
 	run(backup_has_each_value_up_to_its_barrier);
 	run(whole_log_comes_first_and_the_state_alone_last);
-	run(only_values_of_other_topics_are_omitted);
+	run(ranges_tile_the_instances_up_to_the_last_kept_value);
+	run(hole_among_the_entries_is_not_missing);
+	run(only_discarded_values_fit_the_first_version);
 	return finish();
 }

@@ -192,7 +192,7 @@ slow_backup() {
 	begin "$1"
 	ctl "${others[0]}" propose "$group" 'of no topic'
 	post "${others[0]}" /v3/kv/put '{"key": "YQ==", "value": "cHJlY2lvdXM="}'
-	ctl "$victim" backup save "$group" slow/backup 2>warnings &
+	ctl "$victim" backup save "$group" slow/backup &
 	saving=$!
 	wait_for 20 test -e "disk/$victim/$group.node$victim/snapshot"
 	dmsetup suspend --nolockfs disk2
@@ -200,7 +200,8 @@ slow_backup() {
 	dmsetup resume disk2
 	wait "$saving"
 	end
-	grep 'no earlier values of other topics' warnings
+	[ "$(saved slow/backup kept)" -ge 1 ]
+	paxosctl -j backup verify slow/backup | jq -e '.[0].lacks == []'
 	[ "$(saved slow/backup entries)" = 0 ]
 
 	kill_servers TERM "${nodes[@]}"

@@ -161,17 +161,3 @@ uint64_t topics_last_before(const struct topics *all, const struct paxosnl_entry
 		return all->plain;
 	return topics_last_of_key(all, topic_key((const char *)bytes + 1, *bytes));
 }
-
-/* Does the application of @topic skip a value? Up to @known, only a certain one counts. */
-bool topics_have_other(const struct topics *all, const char *topic, uint64_t known)
-{
-	const uint64_t key = *topic ? topic_key(topic, SIZE_MAX) : 0;
-	size_t i;
-
-	if (!strcmp(topic, PAXOSNL_ALL_TOPICS))
-		return false;
-	for (i = 0; i < all->size; i++)
-		if (all->slots[i].key && all->slots[i].key != key)
-			return true;
-	return all->unlisted > known || (*topic && all->plain > (all->unlisted ? known : 0));
-}

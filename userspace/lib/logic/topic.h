@@ -44,7 +44,6 @@ uint64_t topics_key(const char *topic);
 uint64_t topics_apply(struct topics *all, const struct paxosnl_entry *entry, const char *kept);
 void topics_raise(struct topics *all, const char *topic, uint64_t instance);
 void topics_copy(const struct topics *all, struct topics *copy);
-bool topics_have_other(const struct topics *all, const char *topic, uint64_t known);
 uint64_t topics_last(const struct topics *all, const char *topic);
 uint64_t topics_last_before(const struct topics *all, const struct paxosnl_entry *entry);
 

@@ -28,7 +28,7 @@ static const struct command commands[] = {
 	{ "save", backup_save,
 	  "save GROUP FILE [ timeout MS ] [ stale ] [ force ]\n"
 	  "       Write all that is decided into FILE, with the hosts and the key, and verify FILE.\n"
-	  "       stale: if no leader answers, save what this node has, and mark the file.\n"
+	  "       stale: if no leader answers or values are missing, save what this node has.\n"
 	  "       force: replace FILE even if it is the better backup." },
 	{ "verify", backup_verify,
 	  "verify FILE [ force ]\n"

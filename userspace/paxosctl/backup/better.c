@@ -141,6 +141,29 @@ static bool has_skipped_entries(const struct comparison *c)
 	       stays(c, "has entries up to instance %" PRIu64 " that all nodes have skipped", upto);
 }
 
+/* Does the old backup have any kept value or entry of @lack? */
+static bool has_values_of(const struct backup *old, const struct range *lack)
+{
+	struct kept_cursor c = { .offset = 0 };
+
+	while (kept_next(old, &c) > 0 && c.range.after < lack->last)
+		if (c.range.kind == SEGMENT_VALUES && c.range.last > lack->after)
+			return true;
+	return MAX(old->start.instance, lack->after) < MIN(old->end.instance, lack->last);
+}
+
+/* Values that the operator has discarded do not count, like trimmed entries. */
+static bool has_more_kept(const struct comparison *c)
+{
+	for (struct kept_cursor new = { .offset = 0 }; kept_next(c->new, &new) > 0;)
+		if ((new.range.kind == SEGMENT_LOST || new.range.kind == RANGE_MISSING) &&
+		    has_values_of(&c->old, &new.range))
+			return stays(c, "has values of instances %" PRIu64 " to %" PRIu64
+				     ", which this node lacks", new.range.after + 1,
+				     new.range.last);
+	return false;
+}
+
 /* A file that was read and has no trailer cannot be restored, so any backup is better. */
 bool backup_may_replace(struct store *st, const struct backup *new, const char *path, bool quiet)
 {
@@ -155,7 +178,8 @@ bool backup_may_replace(struct store *st, const struct backup *new, const char *
 			       error == -EPROTONOSUPPORT ? "it is from a later release" :
 			       error == -EBADMSG ? "its snapshot is damaged" : strerror(-error));
 	else
-		better = has_more_values(&c) || has_more_state(&c) || has_skipped_entries(&c);
+		better = has_more_values(&c) || has_more_state(&c) || has_skipped_entries(&c) ||
+			 has_more_kept(&c);
 	backup_close(&c.old);
 	return !better;
 }

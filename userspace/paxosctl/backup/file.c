@@ -31,7 +31,7 @@ struct replay {
 	uint64_t hash;
 };
 
-static int backup_damaged(const struct backup *b, const char *how)
+int backup_damaged(const struct backup *b, const char *how)
 {
 	fail("backup \"%s\" is damaged: %s", b->path, how);
 	return EXIT_REFUSED;
@@ -53,6 +53,13 @@ static uint64_t backup_offset(const struct backup *b, enum backup_part part)
 	while (part--)
 		at += be64toh(b->trailer.length[part]);
 	return at;
+}
+
+/* Get the version that the eight bytes @magic name, 0 = none that this release reads. */
+unsigned int backup_version(const char *magic)
+{
+	return !memcmp(magic, BACKUP_MAGIC, MAGIC_LENGTH) ? 1 :
+	       !memcmp(magic, BACKUP_MAGIC_2, MAGIC_LENGTH) ? 2 : 0;
 }
 
 /* The checksum comes first, so that a flipped bit in the version is reported as damage. */
@@ -82,7 +89,7 @@ static uint64_t backup_offset(const struct backup *b, enum backup_part part)
 	rc = rc ? : backup_read(b, bytes, sizeof(sum));
 	if (!rc && memcmp(bytes, sum, sizeof(sum)))
 		rc = backup_damaged(b, "its checksum is wrong, or its end is missing");
-	if (rc || !memcmp(magic, BACKUP_MAGIC, sizeof(magic)))
+	if (rc || backup_version(magic))
 		return rc;
 	fail("\"%s\" " SNAPSHOT_IS_LATER, b->path, (unsigned int)(magic[sizeof(magic) - 1] - '0'),
 	     BACKUP_VERSION);
@@ -94,17 +101,21 @@ static int backup_find_trailer(struct backup *b, uint64_t size)
 {
 	const struct backup_trailer *t = &b->trailer;
 	const uint64_t at = size - SNAPSHOT_SUM - sizeof(*t);
+	char magic[MAGIC_LENGTH];
 	bool valid = true;
 	int i;
 
 	if (at >= size)
 		return -ENODATA;
-	if (fseeko(b->file, (off_t)at, SEEK_SET) || !fread(&b->trailer, sizeof(*t), 1, b->file))
+	if (fseeko(b->file, (off_t)at, SEEK_SET) || !fread(&b->trailer, sizeof(*t), 1, b->file) ||
+	    fseeko(b->file, 0, SEEK_SET) || !fread(magic, sizeof(magic), 1, b->file))
 		return -EIO;
 	for (i = 0; i < BACKUP_PARTS; i++)
 		valid &= be64toh(t->length[i]) < size;
-	if (!valid || backup_offset(b, BACKUP_PARTS) != at ||
-	    be64toh(t->length[BACKUP_GROUP]) > GROUP_MAX)
+	b->kept.offset = backup_offset(b, BACKUP_PARTS);
+	b->kept.end = at;
+	valid &= backup_version(magic) == 2 ? b->kept.offset < at : b->kept.offset == at;
+	if (!valid || be64toh(t->length[BACKUP_GROUP]) > GROUP_MAX)
 		return -ENODATA;
 	b->end.base = &t->base;
 	b->end.instance = be64toh(t->instance);
@@ -280,7 +291,7 @@ int backup_open(struct backup *b, const char *path, const char *name)
 	       backup_read_trailer(b, (uint64_t)file.st_size) ? :
 	       backup_read_snapshot(b, BACKUP_SESSIONS, &b->sessions) ? :
 	       backup_read_snapshot(b, BACKUP_SNAPSHOT, &b->snapshot) ? :
-	       backup_read_group(b) ? : backup_check_log(b);
+	       backup_read_group(b) ? : backup_check_log(b) ? : kept_verify(b);
 }
 
 /* Like backup_open(), for a file that the operator names. The mode of read-only media is fixed. */
@@ -305,6 +316,7 @@ void backup_warn(const struct backup *b)
 	if (b->flags & BACKUP_STALE)
 		fail("warning: \"%s\" may be stale: no leader has confirmed that instance %" PRIu64
 		     " was the last", b->path, b->end.instance);
+	kept_warn(b);
 }
 
 void backup_print(struct print *p, const struct backup *b)
@@ -331,7 +343,10 @@ void backup_print(struct print *p, const struct backup *b)
 		print_number(p, "snapshot", ", snapshot of instance", b->snapshot.instance);
 	if (b->snapshot.has_state)
 		print_number(p, "state", ", bytes of the application", b->snapshot.state);
+	if (p->json || b->kept.values)
+		print_number(p, "kept", ", kept values", b->kept.values);
 	print_number(p, "recoveries", ", earlier recoveries", b->end.base->jumps);
+	kept_print_lacks(p, b);
 	print_break(p);
 	print_text(p, "hosts");
 	print_array_begin(p, "hosts");

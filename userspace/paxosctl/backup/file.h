@@ -9,10 +9,11 @@
 #include <sodium.h>
 
 #include "config/stored.h"
-#include "snapshot/snapshot.h"
+#include "range.h"
 
 #define BACKUP_MAGIC	"paxosbk1"	/* the last character is the version */
-#define BACKUP_VERSION	1
+#define BACKUP_MAGIC_2	"paxosbk2"	/* ranges follow the parts */
+#define BACKUP_VERSION	2
 
 #define BACKUP_STALE		1u	/* no barrier has confirmed the last instance */
 #define BACKUP_APPLICATION	2u	/* the group has an application that has saved no state */
@@ -27,6 +28,13 @@ struct backup_entry {
 	uint64_t sequence;
 	uint32_t kind;
 	uint32_t length;
+};
+
+/* Like &struct range, big-endian. A segment of @length bytes follows. */
+struct backup_range {
+	uint64_t last;
+	uint64_t kind;
+	uint64_t length;
 };
 
 /**
@@ -59,6 +67,8 @@ struct backup_trailer {
  * @first: first instance that gets a new number
  * @count: number of such instances
  * @to: new number of @first
+ * @before: the recoveries of the file's log
+ * @after: those that are left
  */
 struct backup_fold {
 	bool done;
@@ -67,6 +77,29 @@ struct backup_fold {
 	uint64_t first;
 	uint64_t count;
 	uint64_t to;
+	struct paxos_channel_journal before;
+	struct paxos_channel_journal after;
+};
+
+/**
+ * struct backup_kept - the kept values in a backup
+ * @offset: where the ranges begin in the file
+ * @end: where they end
+ * @trimmed: no kept value is above this instance, except among the entries
+ * @values: their number
+ */
+struct backup_kept {
+	uint64_t offset;
+	uint64_t end;
+	uint64_t trimmed;
+	uint64_t values;
+};
+
+/* A range of a backup, and the place of its segment in the file; zeroed = before the first. */
+struct kept_cursor {
+	struct range range;
+	uint64_t offset;
+	uint64_t length;
 };
 
 /**
@@ -82,6 +115,7 @@ struct backup_fold {
  * @sessions: the node's file "sessions", for readers below @snapshot; need not be open
  * @snapshot: the node's snapshot, not open if it had none
  * @group: the hosts, the settings and the key
+ * @kept: the ranges
  * @fold: how the fields above differ from the file
  */
 struct backup {
@@ -96,6 +130,7 @@ struct backup {
 	struct snapshot sessions;
 	struct snapshot snapshot;
 	struct stored group;
+	struct backup_kept kept;
 	struct backup_fold fold;
 };
 
@@ -104,14 +139,32 @@ struct backup {
 [[nodiscard]] int backup_peek(struct backup *b, const char *path);
 void backup_close(struct backup *b);
 [[nodiscard]] int backup_each(struct backup *b, paxosnl_entry_cb cb, void *data);
+unsigned int backup_version(const char *magic);
+int backup_damaged(const struct backup *b, const char *how);
 void backup_warn(const struct backup *b);
 void backup_print(struct print *p, const struct backup *b);
 
+/* kept.c */
+
+typedef int (*kept_value_cb)(const struct segment_value *v, void *data);
+
+int kept_last_of(struct snapshot *s, uint64_t *last);
+uint64_t kept_last_needed(struct backup *b);
+int kept_next(const struct backup *b, struct kept_cursor *c);
+const char *kept_reason(uint64_t kind);
+[[nodiscard]]
+int kept_each(const struct backup *b, const struct kept_cursor *c, kept_value_cb cb, void *data);
+[[nodiscard]] int kept_verify(struct backup *b);
+void kept_warn(const struct backup *b);
+void kept_print_lacks(struct print *p, const struct backup *b);
+
 /* fold.c */
 
+struct paxos_channel_journal backup_log_of(const struct paxos_base *base);
 uint64_t backup_fold_needs(const struct paxos_base *end);
 void backup_fold(struct backup *b);
 uint64_t backup_fold_number(const struct backup *b, uint64_t instance);
+uint64_t backup_fold_kept(const struct backup *b, uint64_t instance);
 void backup_fold_warn(const struct backup *b);
 
 /* save.c and restore.c */

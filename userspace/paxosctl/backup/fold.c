@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "file.h"
+#include "types/digest.h"
 
 /* Like &struct paxos_wire_jump, in the host's order. */
 struct jumps {
@@ -55,6 +56,24 @@ static void jumps_write(const struct jumps *j, struct paxos_base *base, bool fas
 	base->options.flags = fast ? PAXOS_WIRE_OPTIONS_FAST : 0;
 	memset(base->identity, 0, sizeof(base->identity));
 	memset(base->change, 0, sizeof(base->change));
+}
+
+/* Get the origin and the recoveries of the log that has @base, as its channels tell them. */
+struct paxos_channel_journal backup_log_of(const struct paxos_base *base)
+{
+	struct paxos_channel_journal log = { .origin = paxos_digest_mask(base->origin, 1) };
+	struct paxos_wire_jump w;
+	uint64_t skipped = 0;
+
+	if (base->jumps > PAXOS_WIRE_JUMPS || base->voters > PAXOS_VOTERS_MAX)
+		return log;
+	for (unsigned int i = 0; i < base->jumps; i++) {
+		memcpy(&w, base->first + jump_offset(base, i), sizeof(w));
+		log.kept[i] = be64toh(w.last) + skipped;
+		log.recovery[i] = be64toh(w.next);
+		skipped += log.recovery[i] - log.kept[i] - 1;
+	}
+	return log;
 }
 
 static uint64_t run_length(const struct jumps *j, unsigned int i)
@@ -146,6 +165,7 @@ void backup_fold(struct backup *b)
 	if (!jumps_read_all(&j, b->end.base))
 		return;
 	b->fold.done = true;
+	b->fold.before = backup_log_of(b->end.base);
 	/* The whole log gives the same sessions. */
 	if (!b->start.instance && !b->snapshot.has_state) {
 		snapshot_close(&b->snapshot);
@@ -164,6 +184,7 @@ void backup_fold(struct backup *b)
 		snapshot_close(&b->sessions);
 	}
 	jumps_write(&j, &b->trailer.base, b->group.spec.group.fast);
+	b->fold.after = backup_log_of(b->end.base);
 	*start = b->trailer.base;
 	start->instance = from.instance;
 	start->hash = from.hash;
@@ -179,10 +200,45 @@ uint64_t backup_fold_number(const struct backup *b, uint64_t instance)
 	return offset < b->fold.count ? b->fold.to + offset : instance;
 }
 
+/* Likewise below the entries. A trimmed run that has lost its jump follows the previous run. */
+uint64_t backup_fold_kept(const struct backup *b, uint64_t instance)
+{
+	const struct paxos_channel_journal *old = &b->fold.before, *new = &b->fold.after;
+
+	if (!b->fold.done)
+		return instance;
+	instance = lineage_kept(old, instance);
+	for (int i = PAXOS_CHANNEL_RECOVERIES; i--;)
+		if (old->recovery[i] && instance >= old->recovery[i])
+			instance -= old->recovery[i] - old->kept[i] - 1;
+	for (int i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
+		if (new->recovery[i] && instance > new->kept[i])
+			instance += new->recovery[i] - new->kept[i] - 1;
+	return instance;
+}
+
+/* Name the trimmed runs that have lost their jumps, if the backup has their kept values. */
+static void fold_warn_kept(const struct backup *b)
+{
+	const struct paxos_channel_journal *old = &b->fold.before;
+
+	for (int i = 0; b->kept.values && i + 1 < PAXOS_CHANNEL_RECOVERIES; i++) {
+		const uint64_t first = old->recovery[i], to = backup_fold_kept(b, first);
+		const uint64_t last = min(old->kept[i + 1], b->kept.trimmed);
+
+		if (to < first && first <= last)
+			fail("warning: the group has had all %d recoveries, so a restore gives the kept values of instances %"
+			     PRIu64 " to %" PRIu64 " new numbers from %" PRIu64
+			     " on: a reader that has stopped among them must begin again",
+			     PAXOS_WIRE_JUMPS, first, last, to);
+	}
+}
+
 void backup_fold_warn(const struct backup *b)
 {
 	const struct backup_fold *f = &b->fold;
 
+	fold_warn_kept(b);
 	if (f->trims)
 		fail("warning: the group has had all %d recoveries, so a restore trims its log up to the snapshot of instance %"
 		     PRIu64 "%s", PAXOS_WIRE_JUMPS, b->start.instance,

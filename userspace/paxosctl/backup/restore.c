@@ -222,7 +222,7 @@ static int restore_journal(struct restore *r, bool replaces)
 	int rc;
 
 	leftover_path(r->name, LEFTOVER_DRAFT, draft);
-	rc = journal_provide(draft, r->b.group.spec.group.log_size, &made);
+	rc = journal_provide(draft, r->b.group.spec.group.log_size, &made) ? : restore_unpack(r);
 	if (!rc && r->node == r->first)
 		rc = backup_load(&r->b, r->node, draft, r->jump);
 	if (!rc && replaces)

@@ -66,6 +66,10 @@ struct restore {
 
 void restore_bind(const struct restore *r, struct group_spec *spec);
 
+/* unpack.c */
+
+[[nodiscard]] int restore_unpack(struct restore *r);
+
 /* probe.c */
 
 void probe_list(struct restore *r, const struct stored *s);

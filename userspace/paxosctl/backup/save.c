@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "extent.h"
+#include "gather.h"
 #include "group/recover.h"
 #include "target.h"
 #include "trim/auto.h"
@@ -28,16 +29,19 @@
  * @group: the hosts, the settings and the key
  * @path: the backup
  * @force: replace @path even if it is the better backup
+ * @stale: save what the node has
+ * @timeout: longest wait for a leader, and for the missing segments, in ms
  * @temporary: the file that gets the name @path once it is verified
  * @file: the open @temporary
  * @hash: checksum of the bytes in @file
  * @written: their number
+ * @blocks: number of blocks of snapshots and segments that were written
  * @trailer: the trailer
  * @ahead: instance of the node's snapshot if its log has not reached that, otherwise 0
  * @barrier: the backup must have all values up to this instance
- * @trim: the node's trim point at that time
  * @demanded: the application saves on demand
  * @kept: from store_keep_after(), negative = none
+ * @fold_needs: see backup_fold_needs()
  * @extent: of the last try
  * @next: the next entry follows this instance
  */
@@ -47,16 +51,19 @@ struct save {
 	struct stored group;
 	const char *path;
 	bool force;
+	bool stale;
+	uint32_t timeout;
 	char temporary[PATH_MAX];
 	FILE *file;
 	crypto_generichash_state hash;
 	uint64_t written;
+	uint64_t blocks;
 	struct backup_trailer trailer;
 	uint64_t ahead;
 	uint64_t barrier;
-	uint64_t trim;
 	bool demanded;
 	int kept;
+	uint64_t fold_needs;
 	enum extent extent;
 	uint64_t next;
 };
@@ -129,25 +136,98 @@ static void save_no_entries(struct save *s, const struct snapshot *snapshot)
 	s->trailer.instance = s->trailer.start;
 }
 
-[[nodiscard]] static int save_snapshot(struct save *s, enum backup_part part, struct snapshot *from)
+static int save_refuse(struct save *s)
+{
+	fail_kernel(s->st.nl, "cannot back up \"%s\"", s->st.name);
+	return EXIT_REFUSED;
+}
+
+/* An error of reading @from is in its field "error", and is not printed. */
+[[nodiscard]] static int save_copy(struct save *s, struct snapshot *from)
 {
 	static uint8_t bytes[SNAPSHOT_BLOCK];
-	int rc = EXIT_DONE, error;
-	uint64_t i;
+	int rc = EXIT_DONE;
 
-	for (i = 0; i < from->blocks && !rc; i++) {
-		error = snapshot_read_block(from, from->fd, i, bytes);
-		if (error) {
-			store_unreadable(&s->st, from, error);
-			fail_kernel(s->st.nl, "cannot back up \"%s\"", s->st.name);
+	for (uint64_t i = 0; i < from->blocks && !rc; i++) {
+		from->error = snapshot_read_block(from, from->fd, i, bytes);
+		if (from->error)
 			return EXIT_REFUSED;
-		}
-		rc = save_part(s, part, bytes, snapshot_block_length(from, i));
+		rc = save_write(s, bytes, snapshot_block_length(from, i));
 		/* The journal may be on the same disk. */
-		if (!rc && !((i + 1) % FLUSH_BLOCKS) && fdatasync(fileno(s->file)))
+		if (!rc && !(++s->blocks % FLUSH_BLOCKS) && fdatasync(fileno(s->file)))
 			rc = save_fail(s);
 	}
-	return rc || !from->base ? rc : save_part(s, part, from->index, from->index_length);
+	return rc ? : save_write(s, from->index, from->index_length);
+}
+
+[[nodiscard]] static int save_snapshot(struct save *s, enum backup_part part, struct snapshot *from)
+{
+	const int rc = from->base ? save_copy(s, from) : EXIT_DONE;
+
+	s->trailer.length[part] = htobe64(from->body + from->index_length);
+	if (!from->error)
+		return rc;
+	store_unreadable(&s->st, from, from->error);
+	return save_refuse(s);
+}
+
+[[nodiscard]] static int save_range(struct save *s, struct gather *g, const struct range *r)
+{
+	struct snapshot from __attribute__((cleanup(snapshot_close))) = { .fd = -1 };
+	int rc, error = r->kind == SEGMENT_VALUES ? gather_open(g, r, &from) : 0;
+	const struct backup_range head = {
+		.last = htobe64(r->last),
+		.kind = htobe64(r->kind),
+		.length = htobe64(from.body + from.index_length),
+	};
+
+	if (!error) {
+		rc = save_write(s, &head, sizeof(head));
+		if (!rc && from.base)
+			rc = save_copy(s, &from);
+		if (!from.error)
+			return rc;
+		error = segment_unreadable(&g->all, &from, from.error);
+	}
+	return error == -ENOENT ? SAVE_AGAIN : save_refuse(s);
+}
+
+[[nodiscard]] static int save_ranges(struct save *s, struct gather *g)
+{
+	int rc = EXIT_DONE;
+
+	for (size_t i = 0; !rc && i < g->ranges.count; i++)
+		rc = save_range(s, g, &g->ranges.items[i]);
+	return rc;
+}
+
+/* A node without a leader need not wait for its members again. */
+[[nodiscard]]
+static int save_gather(struct save *s, struct gather *g, struct snapshot *sessions, uint64_t start)
+{
+	const bool waits = !(be64toh(s->trailer.flags) & BACKUP_STALE);
+	const struct range *hole;
+
+	if (gather_plan(g, &s->st, sessions, start, waits ? now_ms() + s->timeout : 0))
+		return save_refuse(s);
+	hole = ranges_find_missing(&g->ranges);
+	if (!hole || s->stale || stop_asked())
+		return EXIT_DONE;
+	fail("cannot back up \"%s\": this node has yet to get the values of instances %" PRIu64
+	     " to %" PRIu64 " (see \"paxosctl group health %s\"); use another node, or add \"stale\" to save without them",
+	     s->st.name, hole->after + 1, hole->last, s->st.name);
+	return EXIT_UNKNOWN;
+}
+
+/* A fifth restore would trim the entries up to @snapshot, so let segments have their values. */
+static bool save_must_spill(const struct save *s, struct snapshot *snapshot)
+{
+	const struct paxosnl_group *g = &s->st.group;
+	uint64_t last;
+
+	return g->trim_policy == PAXOS_TRIM_AUTO && (g->trim || snapshot->has_state) &&
+	       g->trim < s->fold_needs && s->fold_needs <= snapshot->instance &&
+	       !kept_last_of(snapshot, &last) && last > g->trim;
 }
 
 [[nodiscard]] static int save_group(struct save *s)
@@ -191,10 +271,8 @@ static int save_find(struct save *s, struct snapshot *snapshot)
 	struct trim_view v;
 	uint32_t node;
 
-	if (error && error != -ENODATA) {
-		fail_kernel(st->nl, "cannot back up \"%s\"", st->name);
-		return EXIT_REFUSED;
-	}
+	if (error && error != -ENODATA)
+		return save_refuse(s);
 	s->ahead = snapshot->instance > st->group.prefix ? snapshot->instance : 0;
 	if (s->ahead)
 		return SAVE_AGAIN;
@@ -263,14 +341,15 @@ static int save_demand(struct save *s)
 
 /*
  * Write the whole file. The entries come first, because a trim may take them, whereas an open
- * snapshot stays.
+ * snapshot and the segments stay.
  */
 static int save_try(struct save *s)
 {
 	struct snapshot snapshot = { .fd = -1 }, sessions = { .fd = -1 };
+	struct gather kept __attribute__((cleanup(gather_close))) = { .list.items = NULL };
 	const struct paxosnl_group *g = &s->st.group;
 	uint64_t start, recalls;
-	bool all;
+	bool all, spills, omits, plain;
 	int rc;
 
 	if (store_init(&s->st, s->ctl->nl, s->st.name))
@@ -284,25 +363,29 @@ static int save_try(struct save *s)
 	rc = save_demand(s);
 	recalls = store_quarantine(&s->st).recalls;
 	rc = rc ? : save_find(s, &snapshot);
-	all = s->extent == EXTENT_LOG;
+	spills = !rc && save_must_spill(s, &snapshot);
+	all = s->extent == EXTENT_LOG && !spills;
 	if (!rc && all && g->trim && g->trim < snapshot.instance) {
 		reader_keep_sessions(&s->st, g->trim);
 		if (!store_find_sessions(&s->st, &sessions) &&
 		    (sessions.instance >= snapshot.instance || snapshot_copy(&sessions, -1)))
 			snapshot_close(&sessions);
 	}
-	start = all || !g->trim ? g->trim : snapshot.instance;
-	rc = rc ? : save_write(s, BACKUP_MAGIC, strlen(BACKUP_MAGIC));
+	omits = spills || s->extent == EXTENT_STATE || (!all && g->trim);
+	start = omits ? snapshot.instance : g->trim;
+	rc = rc ? : save_gather(s, &kept, sessions.base ? &sessions : &snapshot, start);
+	/* Release 0.8 reads only the first version. */
+	plain = ranges_are_implied(&kept.ranges);
+	rc = rc ? : save_write(s, plain ? BACKUP_MAGIC : BACKUP_MAGIC_2, strlen(BACKUP_MAGIC));
 	if (!rc && s->extent == EXTENT_STATE)
 		save_no_entries(s, &snapshot);
 	else if (!rc)
 		rc = save_entries(s, start, g->prefix);
 	rc = rc ? : save_snapshot(s, BACKUP_SESSIONS, &sessions) ? :
-	     save_snapshot(s, BACKUP_SNAPSHOT, &snapshot) ? : save_group(s) ? : save_end(s);
-	if (!rc && store_check_recall(&s->st, recalls)) {
-		fail_kernel(s->st.nl, "cannot back up \"%s\"", s->st.name);
-		rc = EXIT_REFUSED;
-	}
+	     save_snapshot(s, BACKUP_SNAPSHOT, &snapshot) ? : save_group(s) ? :
+	     (plain ? EXIT_DONE : save_ranges(s, &kept)) ? : save_end(s);
+	if (!rc && store_check_recall(&s->st, recalls))
+		rc = save_refuse(s);
 	snapshot_close(&sessions);
 	snapshot_close(&snapshot);
 	return rc;
@@ -320,23 +403,6 @@ static int save_try(struct save *s)
 	return errno ? save_fail(s) : EXIT_DONE;
 }
 
-static void save_warn_omitted(const struct save *s, struct backup *b)
-{
-	struct paxosnl_sessions *t = NULL;
-	struct label label;
-
-	if (s->extent == EXTENT_LOG || !b->snapshot.has_state ||
-	    b->start.instance < b->snapshot.instance)
-		return;
-	if (snapshot_read_label(&b->snapshot, &label) <= 0 || paxosnl_sessions_open(&t, 1) ||
-	    snapshot_read_sessions(&b->snapshot, t) ||
-	    topics_have_other(sessions_topics(t), label.topic, s->trim))
-		fail("warning: trims have overtaken the backup, so it has the application's state of instance %"
-		     PRIu64 ", but no earlier values of other topics: to save these too, raise log-size or use a faster disk",
-		     b->snapshot.instance);
-	paxosnl_sessions_close(t);
-}
-
 [[nodiscard]] static int save_finish(struct save *s)
 {
 	char path[PATH_MAX];
@@ -352,7 +418,6 @@ static void save_warn_omitted(const struct save *s, struct backup *b)
 		backup_warn_unasked(&s->st);
 	if (!rc) {
 		backup_print(&s->ctl->print, &b);
-		save_warn_omitted(s, &b);
 		backup_fold(&b);
 		backup_fold_warn(&b);
 	}
@@ -370,14 +435,13 @@ static void save_prepare_fold(struct save *s)
 	char application[PAXOSNL_NAME_MAX + 1];
 	struct store *st = &s->st;
 	struct paxos_base base;
-	uint64_t least;
 
 	if (store_init(st, s->ctl->nl, st->name) ||
 	    base_get(st->nl, st->name, st->group.prefix, &base))
 		return;
-	least = backup_fold_needs(&base);
-	if (least > st->group.trim && demand_is_possible(st, application))
-		demand_state(st, least, application);
+	s->fold_needs = backup_fold_needs(&base);
+	if (s->fold_needs > st->group.trim && demand_is_possible(st, application))
+		demand_state(st, s->fold_needs, application);
 }
 
 static int save_file(struct save *s)
@@ -445,7 +509,6 @@ static int save_catch_up(struct save *s, uint32_t timeout, bool stale)
 	if (!error && !st->group.prefix && save_first_entry(s, timeout))
 		return EXIT_REFUSED;
 	s->barrier = !error && instance ? instance : st->group.prefix;
-	s->trim = st->group.trim;
 	if (st->group.prefix)
 		return EXIT_DONE;
 	fail("cannot back up \"%s\": this node has no entries", st->name);
@@ -454,12 +517,13 @@ static int save_catch_up(struct save *s, uint32_t timeout, bool stale)
 
 int backup_save(struct ctl *ctl, int argc, char **argv)
 {
-	struct save s = { .ctl = ctl, .kept = -1, .trailer.time = htobe64(recover_clock()) };
-	uint32_t timeout = SAVE_TIMEOUT;
-	bool stale = false;
+	struct save s = {
+		.ctl = ctl, .timeout = SAVE_TIMEOUT, .kept = -1,
+		.trailer.time = htobe64(recover_clock()),
+	};
 	struct arg args[] = {
-		{ "timeout", ARG_MS, &timeout, false, 1, UINT32_MAX },
-		{ "stale", ARG_FLAG, &stale },
+		{ "timeout", ARG_MS, &s.timeout, false, 1, UINT32_MAX },
+		{ "stale", ARG_FLAG, &s.stale },
 		{ "force", ARG_FLAG, &s.force },
 	};
 	const char *name;
@@ -473,7 +537,7 @@ int backup_save(struct ctl *ctl, int argc, char **argv)
 	if (store_init(&s.st, ctl->nl, name))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	watch_keep(ctl->nl, name);
-	rc = save_catch_up(&s, timeout, stale) ? : stored_from_kernel(ctl, name, &s.group) ? :
+	rc = save_catch_up(&s, s.timeout, s.stale) ? : stored_from_kernel(ctl, name, &s.group) ? :
 	     save_file(&s);
 	explicit_bzero(&s.group, sizeof(s.group));
 	return rc;

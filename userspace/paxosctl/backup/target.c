@@ -30,7 +30,7 @@ static bool target_is_foreign(const char *path)
 		return false;
 	length = read(fd, magic, sizeof(magic));
 	close(fd);
-	return length > 0 && memcmp(magic, BACKUP_MAGIC, sizeof(magic));
+	return length > 0 && !backup_version(magic);
 }
 
 /* A mistyped name must not destroy a journal, a key or a device. */
