@@ -9,7 +9,6 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/param.h>
-#include <sys/select.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -56,10 +55,7 @@ static int child_ask(struct store *st, struct limit_answers *got)
 	struct survey sv;
 	uint32_t i;
 
-	/* The child must keep neither the helper's lock nor its channel. */
-	for (int fd = STDERR_FILENO + 1; fd < FD_SETSIZE; fd++)
-		close(fd);
-	if (paxosnl_open(&st->nl) || survey_begin(&sv, st))
+	if (child_detach(st) || survey_begin(&sv, st))
 		return EXIT_UNKNOWN;
 	ask_all(st, sv.member, sv.voters & sv.up, WANT_ROOM, LEAST_BIAS, sv.reply);
 	for_each_index(i, sv.voters & sv.up) {
@@ -149,7 +145,8 @@ static void limiter_drop_view(struct limiter *l)
 	l->view = (struct view){ .sessions = NULL };
 }
 
-static void summarize_segments(const struct segment_list *list, struct kept_summary *s)
+static void summarize_segments(const struct segment_list *list, uint64_t needed,
+			       struct kept_summary *s)
 {
 	uint64_t left = s->bytes, reach = 0;
 
@@ -165,6 +162,8 @@ static void summarize_segments(const struct segment_list *list, struct kept_summ
 			s->advised = i->last;
 		left -= i->bytes;
 	}
+	if (needed > reach && !s->missing)
+		s->missing = reach + 1;
 }
 
 /* Fill in @s, and return the host's room. */
@@ -183,7 +182,7 @@ static uint64_t limiter_judge(struct helper *h, struct kept_summary *s)
 	s->full = voters.all & voters.full;
 	s->verdict = limit_judge(&host, &voters);
 	s->covered = s->verdict ? limiter_find_covered(h) : 0;
-	summarize_segments(&h->inventory.list, s);
+	summarize_segments(&h->inventory.list, h->repairer.needed, s);
 	return limit_room(&host);
 }
 
@@ -225,7 +224,7 @@ void helper_limit(struct helper *h, bool round)
 		s.setting = l->setting ? : KEPT_SIZE_DEFAULT;
 		s.limit = s.setting;
 		s.oldest = 1;
-		keeps = h->inventory.list.count || l->has_spill_failed;
+		keeps = h->inventory.list.count || h->repairer.needed || l->has_spill_failed;
 	}
 	if (keeps) {
 		room = limiter_judge(h, &s);

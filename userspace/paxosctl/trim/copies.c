@@ -175,10 +175,10 @@ static void copies_need_quorum(struct copies *c)
 /* Refuse if only the node has some kept values. The others may just be fetching them. */
 static int copies_allow_values(struct copies *c)
 {
+	uint64_t sole = stocks_survey_sole(&c->st, c->node, false);
 	const uint64_t end = now_ms() + SILENT_MS;
-	uint64_t sole;
 
-	while ((sole = stocks_survey_sole(&c->st, c->node)) && now_ms() < end)
+	while (sole && (sole = stocks_survey_sole(&c->st, c->node, true)) && now_ms() < end)
 		poll(NULL, 0, AGAIN_MS);
 	if (!sole)
 		return EXIT_DONE;

@@ -127,14 +127,17 @@ static uint64_t stock_last_value(const struct stock *s)
 	return last;
 }
 
-/* Like stocks_find_sole(), after a survey. A member @node that does not answer has nothing. */
-uint64_t stocks_survey_sole(struct store *st, uint32_t node)
+/*
+ * Like stocks_find_sole(), after a survey. A member @node that does not answer has nothing. With
+ * @asks_silent, wait for silent members too: they are all silent to a node that they have removed.
+ */
+uint64_t stocks_survey_sole(struct store *st, uint32_t node, bool asks_silent)
 {
 	struct stocks all __attribute__((cleanup(stocks_free))) = { .answered = 0 };
 	const bool is_self = node == st->group.node;
 	struct stock its;
 	struct survey sv;
-	uint64_t last;
+	uint64_t last, heirs;
 
 	survey_begin(&sv, st);
 	if (is_self)
@@ -145,7 +148,8 @@ uint64_t stocks_survey_sole(struct store *st, uint32_t node)
 	last = stock_last_value(&its);
 	if (!last)
 		return 0;
-	stocks_ask(&all, &sv, sv.up & ~sv.leaving & ~sv.failed & ~nodes_only(node), last);
+	heirs = (asks_silent ? sv.listed : sv.up) & ~sv.leaving & ~sv.failed & ~nodes_only(node);
+	stocks_ask(&all, &sv, heirs, last);
 	all.of[node - 1] = its;
 	if (!is_self)
 		stocks_add_own(&all, st, last);

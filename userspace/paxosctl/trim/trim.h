@@ -55,7 +55,7 @@ void stock_read(struct store *st, uint64_t flush, struct stock *s);
 void stocks_ask(struct stocks *all, struct survey *sv, uint64_t whom, uint64_t flush);
 void stocks_add_own(struct stocks *all, struct store *st, uint64_t flush);
 void stocks_free(struct stocks *all);
-uint64_t stocks_survey_sole(struct store *st, uint32_t node);
+uint64_t stocks_survey_sole(struct store *st, uint32_t node, bool asks_silent);
 [[nodiscard]] int stocks_allow_trim(struct store *st, uint64_t to, const char *why);
 
 /* refill.c */
