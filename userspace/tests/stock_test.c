@@ -10,7 +10,8 @@
 #define LOST(a, b)	{ .after = (a), .last = (b), .kind = SEGMENT_LOST }
 
 #define ITEMS(...)	((struct segment_info[]){ __VA_ARGS__ })
-#define LIST(...)	((struct segment_list){ ITEMS(__VA_ARGS__), ARRAY_SIZE(ITEMS(__VA_ARGS__)) })
+#define LIST(...) \
+	((struct segment_list){ ITEMS(__VA_ARGS__), ARRAY_SIZE(ITEMS(__VA_ARGS__)) })
 
 /* The tests decide for node 1. */
 static struct stocks all;

@@ -223,7 +223,8 @@ static const struct segment_info *segment_list_recall(const struct segment_list 
 	const struct segment_info *item = NULL;
 
 	if (list->count)
-		item = bsearch(&number, list->items, list->count, sizeof(*item), segment_info_locate);
+		item = bsearch(&number, list->items, list->count, sizeof(*item),
+			       segment_info_locate);
 	return item && item->inode == entry->d_ino ? item : NULL;
 }
 
@@ -249,7 +250,8 @@ int segments_relist(struct segments *all, const struct segment_list *old, struct
 		if (strncmp(file->d_name, SEGMENT_PREFIX, strlen(SEGMENT_PREFIX)))
 			continue;
 		known = segment_list_recall(old, file);
-		rc = known ? segment_list_add(all, list, known) : segment_list_read(all, list, file);
+		rc = known ? segment_list_add(all, list, known) :
+			     segment_list_read(all, list, file);
 	}
 	if (!rc && errno)
 		rc = store_error(all->st, -errno, "read", "");

@@ -74,6 +74,7 @@ struct repairer {
 	uint64_t changes;		/* and for these &inventory.changes */
 	uint64_t wait;			/* after the last pass, which has left a hole */
 	uint64_t retry_at;
+	bool has_looked;		/* for holes, since the helper's start */
 	struct repair_job *job;		/* NULL = no pass runs */
 	pid_t pid;			/* of the child that has @job */
 };

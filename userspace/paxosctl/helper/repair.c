@@ -42,8 +42,9 @@ static void child_repair(struct store *st, struct repair_job *job)
 
 static void repairer_pace(struct helper *h)
 {
-	__atomic_store_n(&h->repairer.job->pace.share,
-			 rebuild_background_share(&h->machine, h->share, now_ms()), __ATOMIC_RELAXED);
+	const uint32_t share = rebuild_background_share(&h->machine, h->share, now_ms());
+
+	__atomic_store_n(&h->repairer.job->pace.share, share, __ATOMIC_RELAXED);
 }
 
 /* Returns 0 or a negative errno. */
@@ -88,8 +89,10 @@ static void repairer_finish(struct helper *h, int status)
 	if (job->lost)
 		fail("values of \"%s\" up to instance %" PRIu64 " are lost: no voter has them",
 		     h->st.name, job->lost);
-	if (WIFSIGNALED(status) || *job->error)
-		repairer_complain(h, WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : job->error);
+	if (WIFSIGNALED(status))
+		repairer_complain(h, strsignal(WTERMSIG(status)));
+	else if (*job->error)
+		repairer_complain(h, job->error);
 	else
 		helper_mended(h, TROUBLE_SEGMENTS);
 	r->wait = job->is_whole || job->fetched ? 0 : MIN(r->wait + ROUND, RETRY_MAX);
@@ -121,8 +124,9 @@ void helper_repair(struct helper *h)
 {
 	const struct paxosnl_group *g = &h->st.group;
 	struct repairer *r = &h->repairer;
-	struct span hole;
 	int status = 0, rc;
+	struct span hole;
+	bool is_untidy;
 
 	if (r->job && !waitpid(r->pid, &status, WNOHANG))
 		return repairer_pace(h);
@@ -133,7 +137,11 @@ void helper_repair(struct helper *h)
 		return helper_mended(h, TROUBLE_SEGMENTS);
 	if (g->needs_snapshot || !repairer_look(h))
 		return;
-	if (!ranges_find_hole(&h->inventory.list, (struct span){ .last = r->needed }, &hole)) {
+	/* An earlier helper may have ended between a repair and the damaged file's deletion. */
+	is_untidy = !r->has_looked && segments_have_damage(&h->st);
+	r->has_looked = true;
+	if (!is_untidy &&
+	    !ranges_find_hole(&h->inventory.list, (struct span){ .last = r->needed }, &hole)) {
 		r->wait = 0;
 		return helper_mended(h, TROUBLE_SEGMENTS);
 	}

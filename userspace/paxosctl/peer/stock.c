@@ -53,7 +53,8 @@ int stock_send(struct transfer *t, const struct stock *s)
 
 static int stock_receive_ranges(struct transfer *t, size_t count, struct segment_list *list)
 {
-	struct transfer_range *in __attribute__((cleanup(ranges_free))) = calloc(count, sizeof(*in));
+	struct transfer_range *in __attribute__((cleanup(ranges_free))) =
+		calloc(count, sizeof(*in));
 	uint64_t after = 0;
 	int rc;
 
@@ -67,7 +68,8 @@ static int stock_receive_ranges(struct transfer *t, size_t count, struct segment
 		    kind > SEGMENT_LOST)
 			rc = -EPROTO;
 		list->items[list->count++] = (struct segment_info){
-			.after = after, .last = be64toh(in[i].last), .kind = (enum segment_kind)kind,
+			.after = after, .last = be64toh(in[i].last),
+			.kind = (enum segment_kind)kind,
 		};
 	}
 	if (rc)

@@ -141,7 +141,8 @@ struct refill_step stocks_plan(const struct stocks *all, uint32_t self, struct s
 			return step;
 	}
 	step.last = stocks_next(all, hole, SEGMENT_ANY);
-	step.tombstone = stocks_began_late(all, self, hole.after) ? SEGMENT_DISCARDED : SEGMENT_LOST;
+	step.tombstone = stocks_began_late(all, self, hole.after) ? SEGMENT_DISCARDED :
+								    SEGMENT_LOST;
 	return step;
 }
 
@@ -176,10 +177,11 @@ static uint64_t stocks_reach(const struct stocks *all, uint64_t others, uint64_t
 uint64_t stocks_find_sole(const struct stocks *all, uint32_t node)
 {
 	const struct segment_list *own = &all->of[node - 1].ranges;
+	const uint64_t others = all->answered & ~nodes_only(node);
 
 	for (size_t i = 0; i < own->count; i++) {
 		const struct segment_info *r = &own->items[i];
-		const uint64_t reach = stocks_reach(all, all->answered & ~nodes_only(node), r->after);
+		const uint64_t reach = stocks_reach(all, others, r->after);
 
 		if (r->kind == SEGMENT_VALUES && reach < r->last)
 			return reach + 1;

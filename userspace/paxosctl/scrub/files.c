@@ -54,7 +54,7 @@ unsigned int scrub_find_aside(const struct store *st)
 	return found | (unsigned int)segments_have_damage(st) << SCRUB_SEGMENTS;
 }
 
-/* Get those bits of scrub_find_aside() whose file is missing. A repair deletes a damaged segment. */
+/* Get those bits of scrub_find_aside() whose file, or whose values, are still missing. */
 unsigned int scrub_find_unreplaced(const struct store *st)
 {
 	unsigned int found = scrub_find_aside(st), file;

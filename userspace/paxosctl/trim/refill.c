@@ -150,6 +150,8 @@ static int refill_bury(struct refill *r, struct span *range, enum segment_kind k
 			r->job->lost = range->last;
 	}
 	segments_close(&r->own);
+	/* The kind of the next tombstone depends on this one. */
+	stocks_add_own(&r->stocks, r->st, 0);
 	return rc;
 }
 
@@ -207,7 +209,8 @@ static int refill_tidy_cb(const char *name, uint64_t instance, void *refill)
 	const int fd = open(store_path(r->st, name, path), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 	const bool is_exact = fd >= 0 && !snapshot_open(&s, fd) && s.segment;
 	const struct span range = {
-		.after = is_exact ? s.after : instance - 1, .last = is_exact ? s.instance : instance,
+		.after = is_exact ? s.after : instance - 1,
+		.last = is_exact ? s.instance : instance,
 	};
 
 	if (ranges_replace(&r->list, range, is_exact, r->job->needed))

@@ -20,13 +20,41 @@ static int stock_flush(struct store *st, uint64_t to)
 }
 
 /*
+ * A member with a snapshot of release 0.8 may overestimate the last value to keep. It would take
+ * the instances after the real one for lost, so add a segment without values, up to @to.
+ */
+static int stock_extend(struct segments *all, struct segment_list *ranges, uint64_t to)
+{
+	struct segment_info *end = ranges->count ? &ranges->items[ranges->count - 1] : NULL;
+	struct segment_writer w = { .all = all };
+	uint64_t kept;
+	int rc;
+
+	if (!end || end->kind != SEGMENT_VALUES || end->last >= to)
+		return 0;
+	w.after = end->last;
+	rc = stock_last_kept(all->st, to, &kept);
+	if (rc || kept > end->last || lineage_kept(&all->log, to) != to)
+		return rc;
+	rc = segments_lock(all) ? : segments_reach(all, &w.after, to, true);
+	/* A trim has come in between, and the member will ask again. */
+	if (!rc && w.after != end->last)
+		return -EAGAIN;
+	rc = rc ? : segment_writer_end(&w, to);
+	if (!rc)
+		end->last = to;
+	return rc;
+}
+
+/*
  * Get the stock of this node, after it has written the log's values up to @flush to segments. An
  * error only makes the stock incomplete. The caller frees its ranges.
  */
 void stock_read(struct store *st, uint64_t flush, struct stock *s)
 {
 	struct segments all __attribute__((cleanup(segments_close))) = { .st = NULL };
-	const int unwritten = stock_flush(st, MIN(flush, st->group.prefix));
+	const uint64_t to = MIN(flush, st->group.prefix);
+	int unwritten = stock_flush(st, to);
 	struct paxosnl_group g;
 
 	*s = (struct stock){ .keeps = st->group.trim_policy == PAXOS_TRIM_AUTO };
@@ -37,6 +65,7 @@ void stock_read(struct store *st, uint64_t flush, struct stock *s)
 		return;
 	}
 	ranges_merge(&s->ranges);
+	unwritten = unwritten ? : stock_extend(&all, &s->ranges, to);
 	/* Without the sessions, the node cannot ever write those values. */
 	s->is_complete = !unwritten || unwritten == -ENODATA;
 	s->has_damage = segments_have_damage(st);
@@ -44,7 +73,7 @@ void stock_read(struct store *st, uint64_t flush, struct stock *s)
 	s->is_marked = st->nl->standing;
 }
 
-/* Fill @all anew, from the members in @whom. They first write their logs up to @flush to segments. */
+/* Fill @all anew from the members in @whom, which first write segments up to @flush. */
 void stocks_ask(struct stocks *all, struct survey *sv, uint64_t whom, uint64_t flush)
 {
 	struct store *st = sv->st;
