@@ -66,6 +66,19 @@ static void voter_that_slows_the_clients_gets_no_lead_and_causes_no_warning(void
 	check(seconds_until_move() == PROMPT);
 }
 
+static void only_a_second_high_latency_restarts_the_wait(void)
+{
+	for (unsigned int high = 1; high <= 2; high++) {
+		begin();
+		v.latency[0] = 60000;
+		pass(2);
+		v.latency[1] = 66000;
+		pass(high);
+		v.latency[1] = 60000;
+		check(seconds_until_move() == (high == 1 ? PROMPT - 3 : PROMPT));
+	}
+}
+
 static void resignation_of_the_successor_is_no_futile_move(void)
 {
 	unsigned int led;
@@ -149,6 +162,7 @@ static void rival_is_the_voter_that_would_get_the_lead(void)
 int main(void)
 {
 	run(voter_that_slows_the_clients_gets_no_lead_and_causes_no_warning);
+	run(only_a_second_high_latency_restarts_the_wait);
 	run(resignation_of_the_successor_is_no_futile_move);
 	run(successor_that_never_leads_makes_the_move_futile);
 	run(voter_that_keeps_losing_the_lead_waits_ever_longer);

@@ -48,18 +48,23 @@ static uint64_t slower_voters(const struct placement_view *v)
 	return voters;
 }
 
-/* Get the best of @voters if it is clearly better than this node as the leader, or else 0. */
-static uint32_t find_better(const struct placement_view *v, uint64_t voters)
+/* Get the best of @voters if its cost is clearly below that of this leader, or else 0. */
+static uint32_t find_cheaper(const struct placement_view *v, uint64_t voters)
 {
 	uint32_t i, best = 0;
 
 	if (!v->leads || !v->cost[v->leader - 1])
 		return 0;
-	voters &= ~slower_voters(v);
 	for (i = 0; i < PAXOS_NODE_MAX; i++)
 		if (voters >> i & 1 && v->cost[i] && (!best || v->cost[i] < v->cost[best - 1]))
 			best = i + 1;
 	return best && is_clearly_less(v->cost[best - 1], v->cost[v->leader - 1]) ? best : 0;
+}
+
+/* Like find_cheaper(), among those under which the present clients would be no slower. */
+static uint32_t find_better(const struct placement_view *v, uint64_t voters)
+{
+	return v->leads ? find_cheaper(v, voters & ~slower_voters(v)) : 0;
 }
 
 static uint64_t willing_voters(const struct placement_view *v)
@@ -144,9 +149,13 @@ uint32_t placement_step(struct placement *p, const struct placement_view *v, uin
 		p->futile = 0;
 	p->drain = false;
 	if (!find_better(v, willing)) {
-		p->worse_since = 0;
+		/* Loss makes the latencies noisy, so one high sample must not restart the wait. */
+		if (p->wavered || !find_cheaper(v, willing))
+			p->worse_since = 0;
+		p->wavered = true;
 		return 0;
 	}
+	p->wavered = false;
 	if (!p->worse_since)
 		p->worse_since = now;
 	due = p->worse_since + patience_after(p->futile);

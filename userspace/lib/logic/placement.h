@@ -28,6 +28,7 @@ struct placement_losses {
 /* Zeroed at first. */
 struct placement {
 	uint64_t worse_since;	/* since when another voter has been better, 0 = none is */
+	bool wavered;		/* none was better in the last step */
 	bool drain;		/* the kernel should next measure without this node's load */
 	unsigned int futile;	/* moves in a row that did not help */
 	uint64_t moved_at;	/* time of the last move */
