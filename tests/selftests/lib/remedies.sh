@@ -19,6 +19,7 @@
 #   few-voters: only a warning, which "second-group" makes
 #   not-encrypted: only a warning, which "encrypt-default" makes
 #   began-late: only a warning, which "renewed-hosts" makes
+#   kept-missing: only a warning, which userspace/tests/limit.py makes
 #   journal-repaired: only a warning, which "latent-damage" makes
 #   journal-unreadable: likewise
 
