@@ -154,15 +154,17 @@ def test_host_with_room_refuses_only_while_most_voters_have_none():
         wait_for(lambda: not is_refused(log))
 
 
-def test_health_names_a_hole():
+def test_health_names_a_hole_until_it_is_filled():
     with Sandbox(log_size=LOG_SIZE) as group:
         assert not append(16).returncode
         wait_for(lambda: shown()['kept-used'] > 8 * MIB)
         for node in 2, 3:
             group.stop(node)
-        files = Path(group.directory, 'demo.node1').glob('segment.[0-9]*')
-        min(files, key=lambda file: int(file.suffix[1:])).unlink()
+        for file in Path(group.directory, 'demo.node1').glob('segment.[0-9]*'):
+            file.unlink()
         wait_for(lambda: 'kept-missing' in health()[1])
+        group.start(2)
+        wait_for(lambda: 'kept-missing' not in health()[1])
 
 
 main(globals(), sys.argv[2:])

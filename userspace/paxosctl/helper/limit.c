@@ -145,15 +145,17 @@ static void limiter_drop_view(struct limiter *l)
 	l->view = (struct view){ .sessions = NULL };
 }
 
-static void summarize_segments(const struct segment_list *list, uint64_t needed,
-			       struct kept_summary *s)
+static void summarize_segments(const struct helper *h, struct kept_summary *s)
 {
-	uint64_t left = s->bytes, reach = 0;
+	const struct segment_list *list = &h->inventory.list;
+	uint64_t left = s->bytes;
+	struct span hole;
 
-	for (const struct segment_info *i = list->items; i < list->items + list->count; i++) {
-		if (i->after > reach && !s->missing)
-			s->missing = reach + 1;
-		reach = i->last;
+	if (ranges_find_hole(list, (struct span){ .last = h->repairer.needed }, &hole))
+		s->missing = hole.after + 1;
+	for (size_t n = 0; n < list->count; n++) {
+		const struct segment_info *i = &list->items[n];
+
 		if (i->kind == SEGMENT_DISCARDED)
 			s->oldest = i->last + 1;
 		if (i->kind == SEGMENT_LOST)
@@ -162,8 +164,6 @@ static void summarize_segments(const struct segment_list *list, uint64_t needed,
 			s->advised = i->last;
 		left -= i->bytes;
 	}
-	if (needed > reach && !s->missing)
-		s->missing = reach + 1;
 }
 
 /* Fill in @s, and return the host's room. */
@@ -182,7 +182,7 @@ static uint64_t limiter_judge(struct helper *h, struct kept_summary *s)
 	s->full = voters.all & voters.full;
 	s->verdict = limit_judge(&host, &voters);
 	s->covered = s->verdict ? limiter_find_covered(h) : 0;
-	summarize_segments(&h->inventory.list, h->repairer.needed, s);
+	summarize_segments(h, s);
 	return limit_room(&host);
 }
 
