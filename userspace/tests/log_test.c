@@ -1733,6 +1733,15 @@ static void new_application_starts_from_the_first_value(void)
 	check(!paxosnl_log_sync(at(1)) && a->loads == 1 && a->total == BACKLOG + 2);
 }
 
+static void application_that_lacks_a_value_does_not_register(void)
+{
+	begin_with_backlog();
+	discard_upto(decided);
+	serve(0, saver, NULL);
+	check(paxosnl_log_execute(at(0), NULL, "2", 1, NULL, NULL) == PAXOSNL_REFUSED);
+	check(decided == BACKLOG);
+}
+
 /* Returns when the service of @node has got a part of the backlog. */
 static struct sum *serve_a_part(int node, struct paxosnl_service service)
 {
@@ -2662,6 +2671,7 @@ static void run_all(void)
 	run(running_application_registers_again_after_a_retirement);
 	run(barrier_waits_for_the_backlog);
 	run(new_application_starts_from_the_first_value);
+	run(application_that_lacks_a_value_does_not_register);
 	run(service_resumes_within_the_segments);
 	run(save_is_refused_during_a_backlog);
 	run(reader_waits_until_a_hole_is_filled);

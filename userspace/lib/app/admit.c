@@ -129,6 +129,9 @@ static bool admit_ask(struct paxosnl_log *log)
 	/* An application that cannot get a state would only stop the trims. */
 	if (log->stuck.status || g->needs_snapshot)
 		return false;
+	/* Only the end of a backlog shows that the segments lead to a state. */
+	if (r->backlog.sessions || r->missed > reader_position(r))
+		return false;
 	/* In a full log, only a snapshot makes room for the request. */
 	if (g->log_used > g->log_size / 4 * 3)
 		r->unadmitted = false;
