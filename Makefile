@@ -413,7 +413,7 @@ bench:
 #:                (COUNT=10000000 values), T=locks (COUNT=100 faults), T=histories (COUNT=10
 #:                runs), T=fast (COUNT=16 clusters), T=fast-sweep (COUNT=400 values per rate),
 #:                T=mishaps (COUNT=300 steps of an operator), T=mishaps-bugs (it finds known bugs),
-#:                T=disks (each fault of each kind of disk),
+#:                T=disks (each fault of each kind of disk), T=broadcast (COUNT=10000000 values),
 #:                T=seeds (the cluster tests with COUNT=5 new seeds), T=races (KCSAN),
 #:                T=kernels (every cluster test on every kernel), T=in-tree (the kernel's kunit.py),
 #:                or T=debian (the first four targets and check-all on a bare Debian 12 and 13)
