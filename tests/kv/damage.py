@@ -12,6 +12,7 @@ import re
 import shutil
 import signal
 import subprocess
+import tarfile
 import tempfile
 import threading
 import time
@@ -31,6 +32,7 @@ from stores import (PAGE, Snapshot, Store, damage_of, diverged, flipped, read_pa
 
 KEYS, LEASES, ACCOUNTS = 1000, 400, 60
 COLD = name(500)
+STORED = pathlib.Path(__file__).parents[1] / "selftests/data"
 WATCHED = 4     # seconds in which something must not happen; several scrubs fit into them
 DAMAGED, DIFFERS = "damaged", "has another store"
 # The letter of a record, and what happens to it. The label of a change is written only once, so no
@@ -956,11 +958,50 @@ def crash_during_a_catch_up_gives_no_side_up():
         assert trailer[0] == 0 and trailer[9:] == sets + b"\x08\x01", trailer
         record = two.data.joinpath("store.mdb.difference").read_bytes()
         assert record[8:] == sets + b"\x30\x01", record
+        if os.environ.get("ARCHIVE"):
+            with tarfile.open(os.environ["ARCHIVE"], "w:xz") as archive:
+                archive.add(two.snapshot, "snapshot")
+                archive.add(two.data / "store.mdb.difference", "store.mdb.difference")
+                archive.add(two.file, "store.mdb.replaced")
         two.launch()
         wait_for(lambda: two.fault("store.mdb.old"))
         two.await_more("scrubs_total", 2)
         differs(one, 1)
         assert [path.stat().st_ino for path in two.old_files()] == [*inodes]
+
+
+def check_stored_difference(files):
+    with Hosts(3, HOURLY) as group:
+        one, two, three = group.servers
+        one.call("Put", key=COLD)
+        assert three.save()
+        for server in group.servers:
+            server.stop()
+        for file in "store.mdb.difference", "store.mdb.replaced":
+            two.data.joinpath(file).write_bytes(files[file])
+        two.launch()
+        assert wait_for(two.old_files)[0].read_bytes() == files["store.mdb.replaced"]
+        assert "cannot read" not in two.said()
+        is_held(two)
+        assert "differs from that of nodes 1, 3" in two.said()
+        two.stop()
+
+        own, old = Snapshot(three.snapshot.read_bytes()), Snapshot(files["snapshot"])
+        three.snapshot.write_bytes(own.build(own.state + old.state[-34:]))
+        shutil.rmtree(three.data)
+        three.launch()
+        record = three.data / "store.mdb.difference"
+        wait_for(lambda: record.exists() and record.read_bytes()[8:32] == old.state[-26:-2])
+
+
+def stored_files_of_a_difference_are_read():
+    """With ARCHIVE=FILE, the case above makes such an archive. Server 2 was the only party."""
+    archives = sorted(STORED.glob("stored-difference-*.tar.xz"))
+    assert archives
+    for path in archives:
+        with tarfile.open(path) as archive:
+            files = {each.name: archive.extractfile(each).read() for each in archive}
+        check_stored_difference(files)
 
 
 def snapshot_from_before_the_report_overwrites_no_store():
@@ -1053,7 +1094,7 @@ ktap.run_together([
     catch_up_keeps_its_side_of_a_tie_and_the_fault, copy_breaks_no_tie,
     outvoted_server_that_catches_up_keeps_its_store_and_the_fault,
     crash_during_a_catch_up_gives_no_side_up, snapshot_from_before_the_report_overwrites_no_store,
-    unreadable_record_of_a_difference_costs_only_a_vote,
+    unreadable_record_of_a_difference_costs_only_a_vote, stored_files_of_a_difference_are_read,
     outvoted_store_can_be_named_the_winner, scrub_ends_the_difference_with_a_retired_server,
     two_damaged_stores_without_the_third_host_are_not_lost,
     repair_waits_for_room_for_the_snapshot_and_the_store,
