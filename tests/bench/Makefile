@@ -17,6 +17,7 @@ level := level/main.o load/grant.o $(shared)
 idle := idle/idle.o load/clock.o load/grant.o
 catchup := catchup/main.o load/clock.o load/node.o
 pause := pause/main.o load/clock.o load/etcd.o load/twin.o
+jetstream := jetstream/main.o $(shared)
 load := $(patsubst %.c,%.o,$(wildcard load/*.c))
 twin := $(patsubst %.c,%.o,$(wildcard twin/*.c)) port.o \
 	$(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c))
@@ -24,7 +25,7 @@ twin := $(patsubst %.c,%.o,$(wildcard twin/*.c)) port.o \
 CPPFLAGS := -I$(CORE) -I$(UAPI) -I$(top)/userspace/lib -Iload -D_GNU_SOURCE
 CFLAGS := -std=gnu2x -g -O2 -Wall -Wextra -Werror
 
-programs := floor-run load twin idle catchup app level raft-server tcp-sink busy pause
+programs := floor-run load twin idle catchup app level raft-server tcp-sink busy pause jetstream
 
 all: $(programs:%=$(O)/bin/%) $(O)/profile.so
 
@@ -39,6 +40,8 @@ $(O)/bin/twin: LDLIBS := -lsodium -lb2
 $(O)/bin/raft-server: $(O)/obj/raft/server.o
 $(O)/bin/raft-server: LDLIBS := -lraft -luv
 $(O)/bin/pause: $(pause:%=$(O)/obj/%) $(LIB)
+$(O)/bin/jetstream: $(jetstream:%=$(O)/obj/%)
+$(O)/bin/jetstream: LDLIBS := -lnats
 $(O)/bin/busy: $(O)/obj/busy/busy.o
 $(O)/bin/tcp-sink: $(O)/obj/tcp/sink.o
 

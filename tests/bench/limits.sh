@@ -174,6 +174,18 @@ limits=(
 	'bulk-puts			[.scenes[].bulk_rate]|min >= 6000000'
 	'bulk-puts/bulk-puts-etcd	.scenes.leader.median <= 0.2'
 
+	# Segments hardly delay an append. A replay of long values pays for their checksums.
+	'broadcast-(short|long)		.scenes|.busy.median/.busy_unkept.median <= 1.05'
+	'broadcast-(short|long)		.scenes|.busy.p99/.busy_unkept.p99 <= 1.05'
+	'broadcast-short		.per_second|.replay/.log >= 1'
+	'broadcast-long			.per_second.replay >= 125000'
+	'broadcast-short/broadcast-short-nats	.scenes.single.median <= 0.5'
+	'broadcast-short/broadcast-short-nats	.per_second.append >= 2'
+	'broadcast-short/broadcast-short-nats	.per_second.replay >= 2'
+	'broadcast-long/broadcast-long-nats	.scenes.single.median <= 0.5'
+	'broadcast-long/broadcast-long-nats	.per_second.append >= 2'
+	'broadcast-long/broadcast-long-nats	.per_second.replay >= 2'
+
 	# No Put takes 250 ms longer because of a fault on another host.
 	'fault-(follower|leader)		.scenes|([.[].worst]|max)-.quiet.worst <= 250000'
 

@@ -20,7 +20,8 @@ title='
 		"\(.system), median / 99 % / 99.9 % / worst in us: " + (.scenes | to_entries |
 		map("\(.key) \(.value | "\(.median) / \(.p99) / \(.p999) / \(.worst)" +
 			if .bulk_rate then " beside \(.bulk_rate) bytes a second" else "" end)") |
-		join(", ")) + "; the floor is \(.floor_us)"
+		join(", ")) + "; the floor is \(.floor_us)" + (.per_second // {} | to_entries |
+		map("; \(.key) \(.value) a second") | join(""))
 	elif .pauses_ms then
 		"\(.system), heartbeat \(.heartbeat_ms) ms, timeout \(.timeout_ms) ms: " +
 		"no commit for \(.pauses_ms | join(" ")) ms"
