@@ -523,6 +523,48 @@ static void snapshot_without_bounds_hides_no_loss(void)
 
 /* The readers */
 
+static void snapshot_without_bounds_hides_no_retired_application(void)
+{
+	begin();
+	enrol("old");
+	append("old", "a");
+	enrol(NULL);
+	append("t", "b");
+	check(!store_update(&st) && !spill_values(&st, group.prefix, false));
+	trim_without_spill();
+	erase_bounds(&(struct kept){ .last = 4, .covered = 2 });
+	check(gets("old", 0, "", -ERANGE) && gets("t", 0, "b", 0));
+}
+
+static void state_without_a_label_changes_nothing(void)
+{
+	uint8_t bytes[CLAIM_ENTRY_MAX];
+	const size_t length = registry_encode(REGISTRY_ADD, 1, NULL, bytes);
+
+	begin();
+	submit(PAXOS_KIND_LOCK, bytes, length);
+	append(NULL, "a");
+	enrol("own");
+	submit(PAXOS_KIND_LOCK, bytes, length);
+	append(NULL, "b");
+	trim();
+	append("own", "c");
+	trim();
+	check(gets(NULL, 0, "ab", 0) && files("segment.*") == 1);
+}
+
+static void spill_writes_a_lost_segment_again_from_the_log(void)
+{
+	begin();
+	append(NULL, "abc");
+	check(!store_update(&st) && !spill_values(&st, group.prefix, false));
+	append(NULL, "defg");
+	check(!store_update(&st) && !spill_values(&st, group.prefix, false));
+	check(!unlink(path_of(0, 3)) && !spill_values(&st, 5, false));
+	trim();
+	check(gets(NULL, 0, "abcdefg", 0));
+}
+
 static void reader_passes_a_tombstone_only_if_its_topic_has_lost_nothing(void)
 {
 	begin();
@@ -632,6 +674,9 @@ int main(void)
 	run(duplicates_are_not_kept);
 	run(values_are_kept_before_a_registration_and_after_a_retirement);
 	run(snapshot_without_bounds_hides_no_loss);
+	run(snapshot_without_bounds_hides_no_retired_application);
+	run(state_without_a_label_changes_nothing);
+	run(spill_writes_a_lost_segment_again_from_the_log);
 	run(reader_passes_a_tombstone_only_if_its_topic_has_lost_nothing);
 	run(oldest_value_excuses_no_later_gap);
 	run(hole_is_a_loss_unless_the_policy_is_auto);

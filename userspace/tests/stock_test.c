@@ -84,6 +84,16 @@ static void hole_stays_until_all_voters_lack_it(void)
 	check(plans(10, 50, (struct refill_step){ .last = 50, .tombstone = SEGMENT_LOST }));
 }
 
+static void loss_also_waits_for_the_learners(void)
+{
+	three_voters_answer();
+	all.members = 15;
+	check(plans(10, 50, (struct refill_step){ .last = 50 }));
+	check(plans(0, 50, (struct refill_step){ .last = 50, .tombstone = SEGMENT_DISCARDED }));
+	all.answered = 15;
+	check(plans(10, 50, (struct refill_step){ .last = 50, .tombstone = SEGMENT_LOST }));
+}
+
 static void tombstone_ends_where_a_member_has_values(void)
 {
 	three_voters_answer();
@@ -150,8 +160,13 @@ static void last_copy_is_found_among_the_parts_of_the_others(void)
 	check(stocks_find_sole(&all, 1) == 50);
 	all.of[2].ranges = LIST(VALUES(10, 20), VALUES(30, 50));
 	check(!stocks_find_sole(&all, 1));
+	all.of[1].drops = true;
+	check(stocks_find_sole(&all, 1) == 21);
+	all.of[1].drops = false;
 	all.answered = 5;
 	check(stocks_find_sole(&all, 1) == 21);
+	all.of[0].drops = true;
+	check(!stocks_find_sole(&all, 1));
 }
 
 int main(void)
@@ -160,6 +175,7 @@ int main(void)
 	run(merge_keeps_holes_and_kinds);
 	run(values_come_from_any_fit_member);
 	run(hole_stays_until_all_voters_lack_it);
+	run(loss_also_waits_for_the_learners);
 	run(tombstone_ends_where_a_member_has_values);
 	run(first_hole_is_a_loss_only_after_damage);
 	run(damaged_file_stays_until_its_range_is_whole);

@@ -33,9 +33,11 @@ int backlog_begin(struct backlog *b, struct store *st, struct paxosnl_sessions *
 		.sessions = t,
 		.end = MIN(kept_bound(kept, topics, topic), kept->last),
 		.doubt = kept_omitted(kept, topics, topic),
+		.is_covered = kept_is_covered(kept, topic),
 		.file.fd = -1,
 	};
-	if (reader->from_oldest && kept_is_covered(kept, topic) && b->doubt > reader->have)
+	memcpy(b->identity, st->group.identity, sizeof(b->identity));
+	if (reader->from_oldest && b->is_covered && b->doubt > reader->have)
 		b->reader.have = b->doubt;
 	/* The record of the reader's last value shows whether it has read this log. */
 	b->scanned = b->reader.have - (b->reader.hash && b->reader.have < b->end);
@@ -177,7 +179,8 @@ static int backlog_deliver(struct backlog *b, struct paxosnl_entry *entry, paxos
  * @data: passed to @cb
  *
  * Return: 0 if the reader may call backlog_finish(); 1 if there is more, or @cb has ended the step;
- * -ENODATA to try again later; -ERANGE if a value is gone; or another negative errno.
+ * -ENODATA to try again later; -EAGAIN to begin anew, after a recovery or restore; -ERANGE if a
+ * value is gone; or another negative errno.
  */
 int backlog_step(struct backlog *b, paxosnl_entry_cb cb, void *data)
 {
@@ -186,6 +189,8 @@ int backlog_step(struct backlog *b, paxosnl_entry_cb cb, void *data)
 	struct segment_value v = { .prior = 0 };
 	int rc;
 
+	if (memcmp(b->identity, b->all.st->group.identity, sizeof(b->identity)))
+		return -EAGAIN;
 	while (b->scanned < b->end) {
 		if (values == READER_CHUNK || records++ == BACKLOG_RECORDS)
 			return 1;

@@ -5,6 +5,9 @@
 
 #include "snapshot/segment.h"
 
+#define BACKLOG_IS_COVERED \
+	"the group keeps no values of the topic that its application follows: give other readers a topic of their own"
+
 /**
  * struct backlog_reader - who reads; its owner sets the fields, and backlog_step() updates them
  * @topic: the topic that it follows, "" = none; the string must outlive the backlog
@@ -24,10 +27,12 @@ struct backlog_reader {
  * @reader: the reader
  * @sessions: the table with which it goes on afterwards, NULL = the backlog is not in use
  * @all: the segments
+ * @identity: that of the group at the start
  * @scanned: last instance that was looked at
  * @end: no segment has a value for the reader above this instance
  * @doubt: a value for the reader may be gone at any instance up to this one
  * @gone: after -ERANGE: a value is gone, and the reader could go on after this instance
+ * @is_covered: the group's application follows the reader's topic, so its values are not kept
  * @file: the segment after @scanned, if it is open
  * @cursor: the place in @file
  */
@@ -35,10 +40,12 @@ struct backlog {
 	struct backlog_reader reader;
 	struct paxosnl_sessions *sessions;
 	struct segments all;
+	uint8_t identity[16];
 	uint64_t scanned;
 	uint64_t end;
 	uint64_t doubt;
 	uint64_t gone;
+	bool is_covered;
 	struct snapshot file;
 	struct segment_cursor cursor;
 };

@@ -8,15 +8,10 @@
 
 #define GATE_PERIOD	100000	/* microseconds between two looks at the summary */
 
-static bool key_covers(uint64_t key, const char *topic)
-{
-	return key == topics_key(topic) || key == topics_key(PAXOSNL_ALL_TOPICS);
-}
-
 static bool gate_spares(const struct gate *g, const char *topic)
 {
-	return !strcmp(topic, BENCH_TOPIC) || key_covers(g->summary.covered, topic) ||
-	       (g->own && key_covers(topics_key(g->own), topic));
+	return !strcmp(topic, BENCH_TOPIC) || kept_key_covers(g->summary.covered, topic) ||
+	       (g->own && kept_key_covers(topics_key(g->own), topic));
 }
 
 /* @topic is NULL for a value without one. Returns 0, or -EDQUOT if the value is refused. */

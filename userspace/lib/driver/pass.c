@@ -138,8 +138,8 @@ static int pass_refuse(struct reader *r, uint64_t gone)
 {
 	return nl_errorf(r->st.nl, -ERANGE, "values up to instance %" PRIu64
 			 " are no longer on this node: to go on without them, set the application's \"from\" to %"
-			 PRIu64 " or to PAXOSNL_FROM_OLDEST (\"start\" and paxos.OLDEST in Python)",
-			 gone, gone + 1);
+			 PRIu64 " or to PAXOSNL_FROM_OLDEST (\"start\" and paxos.OLDEST in Python)%s",
+			 gone, gone + 1, r->backlog.is_covered ? "; " BACKLOG_IS_COVERED : "");
 }
 
 /* Like reader_pass(), for an application that loads no snapshots. Returns 0 or a negative errno. */
@@ -182,7 +182,7 @@ int reader_step_backlog(struct reader *r)
 {
 	const int rc = backlog_step(&r->backlog, pass_value_cb, r);
 
-	if (rc == -ERANGE && reader_loads(r)) {
+	if (rc == -EAGAIN || (rc == -ERANGE && reader_loads(r))) {
 		r->missed = r->backlog.gone;
 		backlog_close(&r->backlog);
 		return 1;

@@ -477,7 +477,7 @@ static int reader_load(struct reader *r)
 		rc = reader_refuse(r, &s);
 	if (!rc && !s.has_state)
 		rc = nl_errorf(r->st.nl, -ENODATA,
-			       "the snapshot in %s has only sessions: unless a member has a state, use a new group, or save a first one for the last decided instance: \"paxosctl snapshot save %s instance N file FILE\"",
+			       "the snapshot in %s has only sessions: unless a member has a state or still keeps the application's values, use a new group, or save a first one for the last decided instance: \"paxosctl snapshot save %s instance N file FILE\"",
 			       r->st.dir, r->st.name);
 	if (rc == -ENODATA)
 		rc = reader_lack_state(r);

@@ -17,6 +17,15 @@ static inline uint64_t lineage_kept(const struct paxos_channel_journal *j, uint6
 	return instance;
 }
 
+/* Get @instance, or if a recovery has lost it, the instance at which the log goes on. */
+static inline uint64_t lineage_resumed(const struct paxos_channel_journal *j, uint64_t instance)
+{
+	for (int i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
+		if (instance > j->kept[i] && instance < j->recovery[i])
+			instance = j->recovery[i];
+	return instance;
+}
+
 /* Returns 0 if the origin is not known. */
 static inline uint64_t lineage_of(const struct paxos_channel_journal *j, uint64_t instance)
 {

@@ -44,9 +44,10 @@ static inline void kept_apply(struct kept *k, const struct paxosnl_entry *entry,
 		k->last = entry->instance;
 }
 
-const char *kept_covered_topic(const struct registry *r);
+void kept_set_key(struct kept *k, uint64_t key);
 void kept_follow_registry(struct kept *k, const struct registry *r);
 void kept_estimate(struct kept *k, const struct topics *all, const struct registry *r);
+bool kept_key_covers(uint64_t key, const char *topic);
 bool kept_is_covered(const struct kept *k, const char *topic);
 uint64_t kept_bound(const struct kept *k, const struct topics *all, const char *topic);
 uint64_t kept_omitted(const struct kept *k, const struct topics *all, const char *topic);

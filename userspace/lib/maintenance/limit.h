@@ -34,7 +34,7 @@ struct limit_host {
 /**
  * struct limit_voters - the voters, of which this node may be one
  * @all: up or not
- * @up: the nodes that are up
+ * @up: the nodes that are up, unless a trim could not count on them
  * @full: the nodes that are known to have no room
  */
 struct limit_voters {

@@ -15,17 +15,22 @@
 
 #define NEW_SEGMENT	"new-segment"
 
-/* @instance selects the lineage that tells this file from earlier ones with its @name. */
-static int segment_set_foreign(struct segments *all, const char *name, uint64_t instance)
+/*
+ * The file may be the last copy of its values. Its checksum goes into the new name, so it can
+ * replace only an equal file.
+ */
+static int segment_set_foreign(struct segments *all, const char *name)
 {
 	char path[PATH_MAX], to[PATH_MAX], aside[NAME_MAX + 32];
+	struct snapshot s __attribute__((cleanup(snapshot_close)));
 	struct store *st = all->st;
+	int rc = snapshot_open(&s, open(store_path(st, name, path), O_RDONLY | O_CLOEXEC));
 
-	snprintf(aside, sizeof(aside), "foreign.%s.%016" PRIx64, name,
-		 lineage_of(&all->log, instance));
-	if (rename(store_path(st, name, path), store_path(st, aside, to)))
-		return store_error(st, -errno, "rename", name);
-	return 0;
+	if (rc)
+		return store_error(st, rc, "read", name);
+	snprintf(aside, sizeof(aside), "foreign.%s.%016" PRIx64, name, snapshot_digest(&s));
+	rc = s.state ? rename(path, store_path(st, aside, to)) : unlink(path);
+	return rc ? store_error(st, -errno, "rename", name) : 0;
 }
 
 /* Give the segments of other logs names that no deletion of this node's files includes. */
@@ -42,7 +47,7 @@ int segments_set_foreign_aside(struct segments *all)
 		if (strncmp(file->d_name, SEGMENT_PREFIX, strlen(SEGMENT_PREFIX)))
 			continue;
 		if (segment_open(all, file->d_name, &s) == -ESTALE)
-			rc = segment_set_foreign(all, file->d_name, UINT64_MAX);
+			rc = segment_set_foreign(all, file->d_name);
 		snapshot_close(&s);
 	}
 	closedir(dir);
@@ -66,7 +71,7 @@ static int segment_free_name(struct segments *all, const char *name, const struc
 	snapshot_close(&old);
 	if (rc != -ESTALE)
 		return rc == -ENOENT ? 0 : rc;
-	return segment_set_foreign(all, name, new->last);
+	return segment_set_foreign(all, name);
 }
 
 /* The values up to @discarded may be replaced. The caller flushes the directory. */

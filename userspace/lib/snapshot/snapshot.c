@@ -46,10 +46,11 @@ struct summary {
 	uint64_t retired;
 	uint64_t node;
 	uint64_t seeded;
-	uint64_t has_kept;	/* 0 = the next three are not known */
+	uint64_t has_kept;	/* 0 = the next four are not known */
 	uint64_t last_kept;
 	uint64_t covered;
 	uint64_t former;
+	uint64_t key;
 };
 
 /* Records follow the claims, and look like invalid claims, which every release ignores. */
@@ -318,6 +319,7 @@ static void snapshot_write_summary(struct stream *w, const struct paxosnl_sessio
 		htobe64(all->unlisted), htobe64(all->named), htobe64(all->plain),
 		htobe64(r->instance), htobe64(r->retired), htobe64(r->node), htobe64(r->seeded),
 		htobe64(1), htobe64(kept->last), htobe64(kept->covered), htobe64(kept->former),
+		htobe64(kept->key),
 	};
 	snapshot_write_record(w, &record);
 	snapshot_write_topics(w, all);
@@ -716,6 +718,8 @@ static void summary_import_kept(const struct summary *in, struct paxosnl_session
 	kept->last = be64toh(in->last_kept);
 	kept->covered = be64toh(in->covered);
 	kept->former = be64toh(in->former);
+	if (!sessions_registry(t)->labelled)
+		kept_set_key(kept, be64toh(in->key));
 }
 
 static int snapshot_claims_cb(FILE *file, void *t)

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <sodium.h>
 #include <string.h>
 #include <sys/param.h>
@@ -19,6 +20,9 @@
 #include "summary.h"
 
 #define SUMMARY_FILE	".kept"
+#define ROOM_PATIENCE	3000	/* ms */
+#define ROOM_LOOK	50
+
 #define OPEN_LENGTH	offsetof(struct kept_summary, verdict)
 #define READ_TRIES	3	/* a read may overlap a write */
 
@@ -118,6 +122,19 @@ void summary_read_refusal(const struct paxosnl *nl, const char *group, struct ke
 		summary_load(path, s);
 }
 
+/* The caller has made room. Give the helper the time to notice, so that the next append works. */
+void summary_await_room(const struct paxosnl *nl, const char *group)
+{
+	struct kept_summary s;
+
+	for (int waited = 0; waited < ROOM_PATIENCE; waited += ROOM_LOOK) {
+		summary_read_refusal(nl, group, &s);
+		if (s.verdict != LIMIT_SETTING)
+			return;
+		poll(NULL, 0, ROOM_LOOK);
+	}
+}
+
 const char *summary_cause(const struct kept_summary *s, char text[SUMMARY_TEXT])
 {
 	const bool is_full = s->full >> (s->node - 1) % PAXOS_NODE_MAX & 1;
@@ -145,7 +162,8 @@ const char *summary_remedy(const struct kept_summary *s, const char *group,
 	char trim[160] = "", grow[128] = "free disk space";
 
 	if (s->advised)
-		snprintf(trim, sizeof(trim), "delete the oldest with \"paxosctl log trim %s to %"
+		snprintf(trim, sizeof(trim),
+			 "delete the oldest, if all readers have them, with \"paxosctl log trim %s to %"
 			 PRIu64 "\", or ", group, s->advised);
 	if (s->limit == s->setting && 2 * s->bytes >= s->setting)
 		snprintf(grow, sizeof(grow), "run \"paxosctl group set %s kept-size %" PRIu64 "M\"",

@@ -21,6 +21,7 @@
  * @missing: first instance of the first hole, 0 = none
  * @lost: last instance of the last range whose values are lost, 0 = none
  * @full: the voters that are known to have no room, bit N - 1 for node N
+ * @has_values: the group has had values to keep
  * @verdict: enum limit_verdict. With LIMIT_OPEN, the file ends before this field.
  * @covered: topics_key() of the registered application's topic, 0 = none
  */
@@ -36,6 +37,7 @@ struct kept_summary {
 	uint64_t missing;
 	uint64_t lost;
 	uint64_t full;
+	uint64_t has_values;
 	uint64_t verdict;
 	uint64_t covered;
 };
@@ -46,6 +48,7 @@ int summary_create(const char *group);
 
 bool summary_read(const struct paxosnl *nl, const struct paxosnl_group *g, struct kept_summary *s);
 void summary_read_refusal(const struct paxosnl *nl, const char *group, struct kept_summary *s);
+void summary_await_room(const struct paxosnl *nl, const char *group);
 const char *summary_cause(const struct kept_summary *s, char text[SUMMARY_TEXT]);
 const char *summary_remedy(const struct kept_summary *s, const char *group,
 			   char text[SUMMARY_TEXT]);

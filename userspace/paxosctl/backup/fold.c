@@ -129,7 +129,7 @@ static int coverage_cb(const struct paxosnl_entry *entry, void *data)
 	const size_t length = strlen(c->label.topic);
 	const uint8_t *bytes = entry->value;
 
-	if (entry->instance > c->snapshot->instance ||
+	if (entry->instance > c->snapshot->instance || entry_is_of_bench(entry) ||
 	    (entry->kind != PAXOS_KIND_VALUE && entry->kind != PAXOS_KIND_TOPIC))
 		return 0;
 	if (!c->snapshot->has_state || !strcmp(c->label.topic, "*"))

@@ -57,6 +57,8 @@ int gather_plan(struct gather *g, struct store *st, struct snapshot *sessions, u
 		return store_unreadable(st, sessions, rc);
 	if (!upto)
 		return 0;
+	/* Without their sessions, the earlier entries of the backup reach no reader. */
+	start = MAX(start, sessions->instance);
 	rc = segments_open(&g->all, st) ? : gather_list(g, upto, start);
 	while (!rc && ranges_find_missing(&g->ranges) && now_ms() < deadline && !stop_asked()) {
 		stop_wait(-1, GATHER_PAUSE);

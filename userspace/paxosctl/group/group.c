@@ -15,10 +15,11 @@
 #include "helper/run.h"
 #include "maintenance/limit.h"
 #include "netlink/nl.h"
-#include "util/report.h"
 #include "recover.h"
+#include "snapshot/summary.h"
 #include "trim/trim.h"
 #include "util/progress.h"
+#include "util/report.h"
 #include "util/secret.h"
 
 #define MOVE_TIMEOUT	30000u	/* milliseconds to wait until all members know a new address */
@@ -142,7 +143,9 @@ static int group_set_kept_size(struct ctl *ctl, const char *name, uint64_t size)
 	if (!stored_exists(name) && paxosnl_group_get(ctl->nl, name, &group))
 		return fail_kernel(ctl->nl, "group \"%s\"", name);
 	rc = group_options_set_kept_size(name, size);
-	if (!rc && !report_exists())
+	if (!rc && report_exists())
+		summary_await_room(ctl->nl, name);
+	else if (!rc)
 		note(ctl, "only the service reads this setting; without it, give \"kept-size\" to \"paxosctl snapshot run %s\"",
 		     name);
 	return rc;

@@ -10,7 +10,7 @@
 #define REPLACE	"follow \"Replace a disk\" in the manual"
 #define RENEW	"\"paxosctl cluster join %g replace\""
 #define FIRST_TRIM \
-	"if it stays down and has no application, run \"paxosctl log trim %g to N\" on each other host, with the log's first instance"
+	"if it stays down and has no application, run \"paxosctl log trim %g to N keep-values\" on each other host, with the log's first instance"
 
 /*
  * In a remedy, %g stands for the group, %n for the member, and %i, %d, %a and %l for this node's

@@ -38,7 +38,9 @@ void check_kept(struct health *h)
 	if (!summary_read(h->st.nl, &g, &s))
 		return publish_for_metrics(h->name, &(struct kept_summary){ .setting = 0 });
 	publish_for_metrics(h->name, &s);
-	tell_limit(h, &s);
+	/* The checks of the disk speak for a group that has had no value to keep. */
+	if (s.has_values)
+		tell_limit(h, &s);
 	if (s.missing)
 		found_warning(h, IS_KEPT_MISSING, 0,
 			      "this host lacks kept values from instance %" PRIu64

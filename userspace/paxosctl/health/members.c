@@ -44,7 +44,7 @@ static void check_voter(struct look *s, const struct paxosnl_member *member)
 			    "the first trim waits for a host that may have an application: %s: voter node",
 			    !member_is_silent(member) ?
 			    "start its helper, and allow TCP at the group's port" :
-			    "start it, or on each other host run \"paxosctl log trim\" once if it has none");
+			    "start it, or on each other host run \"paxosctl log trim\" once with keep-values if it has none");
 	if (state == VOTER_SILENT)
 		found_fault(h, h->st.group.key_missing & bit ? IS_OTHER_KEY : IS_VOTER_SILENT, node,
 			    "no message from voter node");

@@ -50,6 +50,7 @@ struct inventory {
 /* The voters' answers to WANT_ROOM. */
 struct limit_answers {
 	uint64_t full;			/* those without room, bit N - 1 for node N */
+	uint64_t unusable;		/* those that do not answer, or keep no values */
 	uint64_t least;			/* the least room in bytes, UINT64_MAX = none has told */
 };
 

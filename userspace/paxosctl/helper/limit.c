@@ -19,7 +19,7 @@
 
 /* The memory that all processes of the helper share. */
 static struct {
-	uint64_t answer;		/* to WANT_ROOM, 0 = not known */
+	uint64_t answer;		/* to WANT_ROOM, 0 = the node keeps no values */
 	struct limit_answers got;	/* by the child, valid when it has ended */
 } *shared;
 
@@ -61,19 +61,21 @@ static int child_ask(struct store *st, struct limit_answers *got)
 	for_each_index(i, sv.voters & sv.up) {
 		const uint64_t answer = be64toh(sv.reply[i].number);
 
-		if (sv.reply[i].error || answer < ROOM_BIAS)
+		if (sv.reply[i].error || answer < ROOM_BIAS) {
+			got->unusable |= 1ull << i;
 			continue;
+		}
 		got->least = MIN(got->least, answer - ROOM_BIAS);
 		got->full |= (uint64_t)(answer == ROOM_BIAS) << i;
 	}
 	return EXIT_DONE;
 }
 
-static void limiter_ask(struct helper *h, enum limit_verdict verdict, bool round)
+static void limiter_ask(struct helper *h, enum limit_verdict verdict, uint64_t room, bool round)
 {
 	struct limiter *l = &h->limiter;
 	const struct limit_survey since = {
-		.least = l->members.least,
+		.least = MIN(l->members.least, room),
 		.grown = h->inventory.bytes - MIN(l->asked_bytes, h->inventory.bytes),
 		.log_size = h->st.group.log_size,
 		.has_decided = h->st.group.prefix != l->asked_prefix,
@@ -115,7 +117,7 @@ static struct limit_voters limiter_find_voters(struct helper *h, bool is_full)
 		return (struct limit_voters){ .all = 0 };
 	return (struct limit_voters){
 		.all = sv.voters | (g.role == PAXOS_ROLE_VOTER ? self : 0),
-		.up = (sv.up & ~sv.failed) | self,
+		.up = (sv.up & ~sv.failed & ~h->limiter.members.unusable) | self,
 		.full = full,
 	};
 }
@@ -125,7 +127,6 @@ static uint64_t limiter_find_covered(struct helper *h)
 {
 	struct view *v = &h->limiter.view;
 	uint64_t end = 0;
-	const char *topic;
 	int rc;
 
 	do {
@@ -135,8 +136,7 @@ static uint64_t limiter_find_covered(struct helper *h)
 	/* If the application is not known, it must still go on. */
 	if (rc < 0)
 		return h->limiter.summary.covered ? : topics_key(PAXOSNL_ALL_TOPICS);
-	topic = kept_covered_topic(sessions_registry(v->sessions));
-	return topic ? topics_key(topic) : 0;
+	return sessions_kept(v->sessions)->key;
 }
 
 static void limiter_drop_view(struct limiter *l)
@@ -166,13 +166,28 @@ static void summarize_segments(const struct helper *h, struct kept_summary *s)
 	}
 }
 
+static uint64_t limiter_free_bytes(const struct helper *h)
+{
+	const struct disk_facts disk = space_read_disk(&h->st, 0);
+
+	return disk.read_only || disk.lacks_inodes ? 0 : disk.free;
+}
+
+/* The first values need room too. Mostly the reserve, which takes longer to find, is far off. */
+static bool limiter_is_cramped(const struct helper *h)
+{
+	const uint64_t free = limiter_free_bytes(h), log_size = h->st.group.log_size;
+
+	return free < 2 * (log_size + SEGMENT_BYTES) && free <= log_size + spill_reserve(&h->st);
+}
+
 /* Fill in @s, and return the host's room. */
 static uint64_t limiter_judge(struct helper *h, struct kept_summary *s)
 {
 	const struct limit_host host = {
 		.setting = s->setting,
 		.bytes = h->inventory.bytes,
-		.free = space_read_disk(&h->st, 0).free,
+		.free = limiter_free_bytes(h),
 		.reserve = h->st.group.log_size + spill_reserve(&h->st),
 	};
 	const struct limit_voters voters = limiter_find_voters(h, !limit_room(&host));
@@ -224,16 +239,18 @@ void helper_limit(struct helper *h, bool round)
 		s.setting = l->setting ? : KEPT_SIZE_DEFAULT;
 		s.limit = s.setting;
 		s.oldest = 1;
-		keeps = h->inventory.list.count || h->repairer.needed || l->has_spill_failed;
+		s.has_values = h->inventory.list.count || h->repairer.needed || l->has_spill_failed;
+		keeps = s.has_values || limiter_is_cramped(h);
 	}
 	if (keeps) {
 		room = limiter_judge(h, &s);
-		limiter_ask(h, s.verdict, round);
+		limiter_ask(h, s.verdict, room, round);
 	}
 	if (!s.verdict)
 		limiter_drop_view(l);
 	if (shared)
-		__atomic_store_n(&shared->answer, ROOM_BIAS + room, __ATOMIC_RELAXED);
+		__atomic_store_n(&shared->answer, s.setting ? ROOM_BIAS + room : 0,
+				 __ATOMIC_RELAXED);
 	limiter_publish(h, &s, keeps);
 }
 

@@ -86,6 +86,9 @@ static void step_install(struct helper *h, const struct rebuild_view *v, const s
 
 	if (s && rc != -EAGAIN && !store_update(&h->st) && h->st.group.needs_snapshot &&
 	    (s != own || step_may_install(h, own))) {
+		/* The members may have dropped these values. If the write fails, they are asked. */
+		if (h->st.group.trim_policy == PAXOS_TRIM_AUTO)
+			(void)spill_values(&h->st, h->st.group.prefix, false);
 		rc = (own ? 0 : store_flush_mark(&h->st)) ? : store_install(&h->st, s);
 		if (!rc)
 			helper_say(h, "installed", s->instance);

@@ -263,8 +263,9 @@ static int follow_gone(struct follow *follow, uint64_t position, uint64_t trim, 
 		return EXIT_DONE;
 	if (position < trim)
 		fail("instance %" PRIu64 " is trimmed on this node: its log begins at instance %"
-		     PRIu64 FOLLOW_GO_ON "%s", position + 1, MIN(trim + 1, next), next,
-		     position ? "" : " or \"from oldest\"");
+		     PRIu64 FOLLOW_GO_ON "%s%s", position + 1, MIN(trim + 1, next), next,
+		     position ? "" : " or \"from oldest\"",
+		     follow->backlog.is_covered ? "; " BACKLOG_IS_COVERED : "");
 	else
 		fail("duplicates cannot be recognised before instance %" PRIu64
 		     ", which follows the snapshot" FOLLOW_GO_ON "; " FOLLOW_RAW, next, next);
@@ -285,12 +286,9 @@ static int follow_lost(struct follow *follow, uint64_t kept, uint64_t next)
 /* Like follow_lost(), if the recoveries in @log have lost the position. */
 static int follow_check_lost(struct follow *follow, const struct paxos_channel_journal *log)
 {
-	const uint64_t position = follow_position(follow);
+	const uint64_t next = follow_position(follow) + 1, kept = lineage_kept(log, next);
 
-	for (int i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
-		if (position > log->kept[i] && position + 1 < log->recovery[i])
-			return follow_lost(follow, log->kept[i], log->recovery[i]);
-	return EXIT_DONE;
+	return kept + 1 < next ? follow_lost(follow, kept, lineage_resumed(log, next)) : EXIT_DONE;
 }
 
 static int follow_refuse_file(const struct follow *follow)
@@ -391,6 +389,8 @@ static int follow_read_backlog(struct follow *follow)
 			follow_end_backlog(follow);
 		} else if (step == -ENODATA) {
 			rc = stop_unread(follow->ctl) ? -1 : follow_await_segment(follow, &since);
+		} else if (step == -EAGAIN) {
+			backlog_close(b);
 		} else if (step == -ERANGE) {
 			backlog_close(b);
 			rc = follow_gone(follow, b->reader.have, follow->st.group.trim, b->gone + 1);
@@ -557,10 +557,25 @@ static int follow_check_file(struct follow *follow)
 	follow->origin = log.origin | FOLLOW_ORIGIN;
 	if (follow->start & FOLLOW_ORIGIN && follow->start != follow->origin)
 		return follow_refuse_file(follow);
-	if (!follow->ends || follow->passed <= follow->end)
+	return EXIT_DONE;
+}
+
+/* A reader that has got further than the end has read another log. Returns an exit code. */
+static int follow_check_end(struct follow *follow)
+{
+	struct paxos_channel_journal log;
+
+	if (follow_position(follow) <= follow->end)
 		return EXIT_DONE;
-	return log_was_recovered(follow->ctl, follow->group) ? follow_check_lost(follow, &log) :
-							       follow_refuse_file(follow);
+	if (watch_journal(follow->ctl->nl, follow->group, &log))
+		return fail_kernel(follow->ctl->nl, "log of \"%s\"", follow->group);
+	if (follow_position(follow) < lineage_resumed(&log, follow->end + 1))
+		return follow_check_lost(follow, &log);
+	if (follow->passed)
+		return follow_refuse_file(follow);
+	fail("invalid \"from %" PRIu64 "\": the log of \"%s\" ends at instance %" PRIu64
+	     ", so that position is of another log", follow->from, follow->group, follow->end);
+	return EXIT_REFUSED;
 }
 
 static int follow_run(struct follow *follow)
@@ -639,7 +654,8 @@ static int follow_begin(struct follow *follow, bool once, bool oldest)
 		return fail("out of memory");
 	rc = follow_listen(follow);
 	if (!rc && follow->ends)
-		rc = log_sync(ctl, follow->group, follow->timeout, "", &follow->end);
+		rc = log_sync(ctl, follow->group, follow->timeout, "", &follow->end) ? :
+		     follow_check_end(follow);
 	rc = rc ? : follow_run(follow);
 	backlog_close(&follow->backlog);
 	paxosnl_sessions_close(follow->sessions);

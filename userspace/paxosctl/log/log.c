@@ -12,6 +12,7 @@
 #include "driver/reader.h"
 #include "lock/lock.h"
 #include "log.h"
+#include "snapshot/summary.h"
 #include "trim/trim.h"
 
 
@@ -224,12 +225,13 @@ static int log_show(struct ctl *ctl, int argc, char **argv)
 static int log_trim(struct ctl *ctl, int argc, char **argv)
 {
 	const char *group;
-	bool force = false;
+	bool force = false, keeps = false;
 	struct store st;
 	uint64_t to = 0;
 	struct arg args[] = {
 		{ "to", ARG_U64, &to, true, 1, UINT64_MAX },
 		{ "force", ARG_FLAG, &force },
+		{ "keep-values", ARG_FLAG, &keeps },
 	};
 	int rc;
 
@@ -237,14 +239,18 @@ static int log_trim(struct ctl *ctl, int argc, char **argv)
 	if (rc)
 		return rc;
 	watch_keep(ctl->nl, group);
+	if (keeps && (store_init(&st, ctl->nl, group) ||
+		      (to <= st.group.prefix && spill_values(&st, to, false))))
+		return fail_kernel(ctl->nl, "cannot keep the values of \"%s\"", group);
 	rc = snapshot_cover(ctl, group, to);
 	if (rc && !force)
 		return rc;
 	if (paxosnl_group_trim(ctl->nl, group, to, force))
 		return fail_kernel(ctl->nl, "cannot trim the log of \"%s\"",
 				   group);
-	if (store_init(&st, ctl->nl, group) || spill_discard(&st, to))
+	if (!keeps && (store_init(&st, ctl->nl, group) || spill_discard(&st, to)))
 		return fail_kernel(ctl->nl, "cannot delete the kept values of \"%s\"", group);
+	summary_await_room(ctl->nl, group);
 	return EXIT_DONE;
 }
 
@@ -293,7 +299,7 @@ static const struct command commands[] = {
 	{ "outcome", log_outcome,
 	  "outcome GROUP client HEX sequence N [ close ] [ timeout MS ]" },
 	{ "barrier", log_barrier, "barrier GROUP [ timeout MS ]" },
-	{ "trim", log_trim, "trim GROUP to N [ force ]" },
+	{ "trim", log_trim, "trim GROUP to N [ keep-values ] [ force ]" },
 };
 
 int do_log(struct ctl *ctl, int argc, char **argv)

@@ -18,6 +18,7 @@
 /* Seconds for each step of a question. The helper trims nothing meanwhile. */
 #define SEARCH_S	2
 #define HOLDINGS_S	3
+#define STOCK_S		30	/* for the source to write its log to segments, and to list them */
 #define VERIFY_S	120	/* for the source to read its whole snapshot */
 
 #define REDIAL_MS	25	/* until a second connection is tried, see call_redial() */
@@ -136,7 +137,7 @@ uint64_t ask_closed(struct store *st, const struct paxosnl_member member[PAXOS_N
 static int call_patience(const struct call *c, uint64_t want, uint64_t least)
 {
 	if (want == WANT_STOCK)
-		return HOLDINGS_S;
+		return c->step == ASKING ? STOCK_S : HOLDINGS_S;
 	if (want != WANT_HOLDINGS)
 		return SEARCH_S;
 	return c->step == ASKING && least < HOLDINGS_QUICK ? VERIFY_S : HOLDINGS_S;

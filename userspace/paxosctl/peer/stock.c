@@ -8,7 +8,10 @@
 
 #define RANGES_MAX	(1 << 20)
 
-enum { STOCK_COMPLETE = 1, STOCK_DAMAGE = 2, STOCK_KEEPS = 4, STOCK_FIT = 8, STOCK_MARKED = 16 };
+enum {
+	STOCK_COMPLETE = 1, STOCK_DAMAGE = 2, STOCK_KEEPS = 4, STOCK_FIT = 8, STOCK_MARKED = 16,
+	STOCK_DROPS = 32,
+};
 
 struct transfer_stock {
 	uint64_t flags;
@@ -34,7 +37,7 @@ int stock_send(struct transfer *t, const struct stock *s)
 	const struct transfer_stock head = {
 		.flags = htobe64(s->is_complete * STOCK_COMPLETE | s->has_damage * STOCK_DAMAGE |
 				 s->keeps * STOCK_KEEPS | s->is_fit * STOCK_FIT |
-				 s->is_marked * STOCK_MARKED),
+				 s->is_marked * STOCK_MARKED | s->drops * STOCK_DROPS),
 		.count = htobe64(count),
 	};
 	const uint64_t length = HAS_HOLDINGS;
@@ -96,6 +99,7 @@ int stock_receive(struct transfer *t, struct stock *s)
 		.is_complete = flags & STOCK_COMPLETE,
 		.has_damage = flags & STOCK_DAMAGE,
 		.keeps = flags & STOCK_KEEPS,
+		.drops = flags & STOCK_DROPS,
 		.is_fit = flags & STOCK_FIT,
 		.is_marked = flags & STOCK_MARKED,
 	};

@@ -119,10 +119,27 @@ static uint64_t stocks_next(const struct stocks *all, struct span hole, enum seg
 	return hole.last;
 }
 
+/* Get the tombstone for the start of @hole, if no node has those values. */
+static struct refill_step stocks_find_tombstone(const struct stocks *all, uint32_t self,
+						struct span hole)
+{
+	struct refill_step step = { .sources = 0 };
+
+	for (step.tombstone = SEGMENT_DISCARDED; step.tombstone <= SEGMENT_LOST; step.tombstone++) {
+		step.last = stocks_buried(all, hole, step.tombstone);
+		if (step.last > hole.after)
+			return step;
+	}
+	step.last = stocks_next(all, hole, SEGMENT_ANY);
+	step.tombstone = stocks_began_late(all, self, hole.after) ? SEGMENT_DISCARDED :
+								    SEGMENT_LOST;
+	return step;
+}
+
 /* @hole is one of the node @self, whose stock is in @all. */
 struct refill_step stocks_plan(const struct stocks *all, uint32_t self, struct span hole)
 {
-	struct refill_step step = { .last = hole.last };
+	struct refill_step step = { .last = hole.last }, burial;
 	uint32_t i;
 
 	for_each_index(i, all->answered & ~nodes_only(self))
@@ -135,15 +152,9 @@ struct refill_step stocks_plan(const struct stocks *all, uint32_t self, struct s
 	step.last = hole.last;
 	if (!stocks_are_final(all))
 		return step;
-	for (step.tombstone = SEGMENT_DISCARDED; step.tombstone <= SEGMENT_LOST; step.tombstone++) {
-		step.last = stocks_buried(all, hole, step.tombstone);
-		if (step.last > hole.after)
-			return step;
-	}
-	step.last = stocks_next(all, hole, SEGMENT_ANY);
-	step.tombstone = stocks_began_late(all, self, hole.after) ? SEGMENT_DISCARDED :
-								    SEGMENT_LOST;
-	return step;
+	burial = stocks_find_tombstone(all, self, hole);
+	/* A learner may have the last copy. */
+	return burial.tombstone == SEGMENT_LOST && all->members & ~all->answered ? step : burial;
 }
 
 /* Has a majority of the voters flushed all @values, and will it keep them? */
@@ -167,19 +178,19 @@ static uint64_t stocks_reach(const struct stocks *all, uint64_t others, uint64_t
 	do {
 		before = after;
 		for_each_index(i, others)
-			if (all->of[i].is_fit)
+			if (all->of[i].is_fit && !all->of[i].drops)
 				after = ranges_reach(&all->of[i].ranges, after, SEGMENT_VALUES);
 	} while (after > before);
 	return after;
 }
 
-/* Get the first instance whose values only @node has, 0 = none. */
+/* Get the first instance whose values only @node would go on keeping, 0 = none. */
 uint64_t stocks_find_sole(const struct stocks *all, uint32_t node)
 {
 	const struct segment_list *own = &all->of[node - 1].ranges;
 	const uint64_t others = all->answered & ~nodes_only(node);
 
-	for (size_t i = 0; i < own->count; i++) {
+	for (size_t i = 0; i < own->count && !all->of[node - 1].drops; i++) {
 		const struct segment_info *r = &own->items[i];
 		const uint64_t reach = stocks_reach(all, others, r->after);
 

@@ -20,6 +20,7 @@ struct span {
  * @is_complete: it cannot write further segments from its log, up to the instance that was asked
  * @has_damage: it has set a damaged segment aside
  * @keeps: its policy is "trim auto"
+ * @drops: its policy is "trim keep"
  * @is_fit: its log is not in doubt, see source_may_send()
  * @is_marked: it knows of diverged logs
  */
@@ -28,6 +29,7 @@ struct stock {
 	bool is_complete;
 	bool has_damage;
 	bool keeps;
+	bool drops;
 	bool is_fit;
 	bool is_marked;
 };
@@ -35,11 +37,13 @@ struct stock {
 /**
  * struct stocks - a survey of the nodes; node N has the index N - 1, and that bit in each set
  * @voters: up or not, and with this node if it votes
+ * @members: likewise, with the learners
  * @answered: the nodes with a valid stock, whose log is not known to differ from this node's
  * @of: their stocks
  */
 struct stocks {
 	uint64_t voters;
+	uint64_t members;
 	uint64_t answered;
 	struct stock of[PAXOS_NODE_MAX];
 };

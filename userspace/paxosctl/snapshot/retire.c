@@ -83,7 +83,7 @@ int retire_run(struct ctl *ctl, int argc, char **argv)
 	host = application_describe(&st, text);
 	if (host)
 		snprintf(node, sizeof(node), " %u", host);
-	fail("the application would lose the values after its last snapshot (%s%s): start it again, or add \"force\"",
+	fail("the application would lose the values after its last snapshot (%s%s), which are not kept for readers either: start it again, or add \"force\"",
 	     text, node);
 	return EXIT_REFUSED;
 }

@@ -162,8 +162,13 @@ static int refill_step(struct refill *r, struct span *hole)
 	const struct refill_step step = stocks_plan(&r->stocks, self, *hole);
 	const uint64_t sources = step.sources & ~r->failed;
 	const uint64_t followers = sources & ~(r->job->leader ? nodes_only(r->job->leader) : 0);
+	const uint32_t silent = nodes_first(r->stocks.members & ~r->stocks.answered);
 
 	hole->last = step.last;
+	if (!step.sources && !step.tombstone && silent)
+		refill_note(r, nl_errorf(r->st->nl, -ENODATA, "only node %u may have the values after instance %"
+					 PRIu64 ", and it does not answer: start it, allow TCP, or remove it",
+					 silent, hole->after));
 	if (sources)
 		return refill_fetch(r, nodes_first(followers ? : sources), hole);
 	return step.tombstone && r->job->buries ? refill_bury(r, hole, step.tombstone) : 0;
@@ -236,7 +241,8 @@ void refill_run(struct store *st, struct refill_job *job)
 	struct refill r __attribute__((cleanup(refill_close))) = { .job = job, .st = st };
 	int rc = segments_open(&r.own, st) ? : refill_relist(&r);
 
-	r.own.reserve = spill_reserve(st);
+	/* The values in the log need their room more than those that the members have. */
+	r.own.reserve = st->group.log_size + spill_reserve(st);
 	rc = rc ? : refill_holes(&r);
 	job->is_whole = !rc && !refill_last_missing(&r);
 	if (job->is_whole)

@@ -102,7 +102,10 @@ static int spill_write(struct spill *s)
 	if (rc)
 		return rc;
 	s->all.reserve = spill_reserve(st);
-	*w = (struct segment_writer){ .all = &s->all, .after = sessions_kept(s->t)->last };
+	/* The log has the values of any segment beyond a hole, so such a file may be replaced. */
+	*w = (struct segment_writer){
+		.all = &s->all, .after = sessions_kept(s->t)->last, .discarded = UINT64_MAX,
+	};
 	rc = segments_reach(&s->all, &w->after, UINT64_MAX, true);
 	if (!rc && spill_instance(s) < s->upto)
 		rc = watch_entries(st->nl, st->name, spill_instance(s) + 1, s->upto, spill_entry_cb,

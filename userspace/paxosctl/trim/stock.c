@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "netlink/nl.h"
 #include "trim.h"
@@ -57,7 +58,10 @@ void stock_read(struct store *st, uint64_t flush, struct stock *s)
 	int unwritten = stock_flush(st, to);
 	struct paxosnl_group g;
 
-	*s = (struct stock){ .keeps = st->group.trim_policy == PAXOS_TRIM_AUTO };
+	*s = (struct stock){
+		.keeps = st->group.trim_policy == PAXOS_TRIM_AUTO,
+		.drops = st->group.trim_policy == PAXOS_TRIM_KEEP,
+	};
 	/* Another program may have renamed a segment, and not flushed the directory yet. */
 	if (segments_open(&all, st) || segments_list(&all, &s->ranges) ||
 	    (s->ranges.count && store_flush(st)) || paxosnl_group_get(st->nl, st->name, &g)) {
@@ -91,6 +95,7 @@ void stocks_ask(struct stocks *all, struct survey *sv, uint64_t whom, uint64_t f
 		all->answered = 0;
 	else
 		all->voters = sv->voters | (g.role == PAXOS_ROLE_VOTER ? nodes_only(g.node) : 0);
+	all->members = all->voters | sv->listed;
 	all->answered &= ~st->nl->differing;
 }
 
@@ -156,8 +161,30 @@ static uint64_t stock_last_value(const struct stock *s)
 	return last;
 }
 
+/* Get the first instance in a hole of this node, 0 = none. */
+static uint64_t stock_first_missing(struct store *st)
+{
+	struct segments all __attribute__((cleanup(segments_close))) = { .st = NULL };
+	uint64_t needed, reach = 0;
+
+	if (st->group.trim_policy != PAXOS_TRIM_AUTO || stock_last_kept(st, 0, &needed) ||
+	    segments_open(&all, st) || segments_reach(&all, &reach, needed, true))
+		return 0;
+	return reach < needed ? reach + 1 : 0;
+}
+
+/* The segments of @node are not known. It may have any, or those that this node lacks. */
+static uint64_t stock_guess_sole(struct store *st, uint32_t node)
+{
+	char path[PATH_MAX];
+
+	if (node != st->group.node)
+		return stock_first_missing(st);
+	return st->group.has_identity && !access(store_path(st, SEGMENT_LOCK, path), F_OK);
+}
+
 /*
- * Like stocks_find_sole(), after a survey. A member @node that does not answer has nothing. With
+ * Like stocks_find_sole(), after a survey. A member @node that is down has nothing. With
  * @asks_silent, wait for silent members too: they are all silent to a node that they have removed.
  */
 uint64_t stocks_survey_sole(struct store *st, uint32_t node, bool asks_silent)
@@ -175,6 +202,8 @@ uint64_t stocks_survey_sole(struct store *st, uint32_t node, bool asks_silent)
 		stocks_ask(&all, &sv, sv.up & nodes_only(node), 0);
 	its = all.of[node - 1];
 	last = stock_last_value(&its);
+	if (!last && !its.is_complete && (is_self || sv.up & nodes_only(node)))
+		return stock_guess_sole(st, node);
 	if (!last)
 		return 0;
 	heirs = (asks_silent ? sv.listed : sv.up) & ~sv.leaving & ~sv.failed & ~nodes_only(node);
