@@ -69,9 +69,11 @@ int __wrap_paxosnl_entry_dump(struct paxosnl *nl, const char *name, uint64_t fro
 	return rc;
 }
 
-int __wrap_watch_journal(struct paxosnl *nl, const char *name, struct paxos_channel_journal *journal)
+int __wrap_watch_journal(struct paxosnl *nl, const char *name,
+			 struct paxos_channel_journal *journal)
 {
-	(void)nl, (void)name;
+	(void)nl;
+	(void)name;
 	*journal = (struct paxos_channel_journal){ .origin = 1 };
 	return 0;
 }

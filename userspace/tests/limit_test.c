@@ -14,9 +14,11 @@
 static const struct limit_host roomy = {
 	.setting = 1000, .bytes = 100, .free = 5000, .reserve = 50,
 };
+
 static const struct limit_host cramped = {
 	.setting = 1000, .bytes = 100, .free = 50, .reserve = 50,
 };
+
 static struct paxosnl nl;
 
 static enum limit_verdict judge(const struct limit_host *h, uint64_t all, uint64_t up,

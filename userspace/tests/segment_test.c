@@ -137,7 +137,7 @@ static void enrol(const char *topic)
 	uint8_t bytes[CLAIM_ENTRY_MAX];
 	struct label label = { 0 };
 
-	strcpy(label.topic, topic ? : "");
+	snprintf(label.topic, sizeof(label.topic), "%s", topic ? : "");
 	submit(PAXOS_KIND_LOCK, bytes,
 	       registry_encode(topic ? REGISTRY_ADD : REGISTRY_RETIRE, 1, &label, bytes));
 }
@@ -374,7 +374,8 @@ static void discard_takes_exactly_its_values(void)
 		for (uint64_t second = 1; second <= 12; second++) {
 			const uint64_t upto = MAX(first, second);
 
-			snprintf(tap_note, sizeof(tap_note), "to %d, %d: ", (int)first, (int)second);
+			snprintf(tap_note, sizeof(tap_note), "to %d, %d: ", (int)first,
+				 (int)second);
 			begin();
 			append(NULL, "abcde");
 			trim();

@@ -187,7 +187,8 @@ int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *b
 		return -EMSGSIZE;
 	if (w->count == PAXOSNL_IN_FLIGHT)
 		return -EAGAIN;
-	if (gate_is_due(&w->gate, now, length) && gate_check(&w->gate, w->nl, w->group, kind, topic))
+	if (gate_is_due(&w->gate, now, length) &&
+	    gate_check(&w->gate, w->nl, w->group, kind, topic))
 		return -EDQUOT;
 	copy = malloc(head + length + 1);
 	if (!copy)
@@ -199,7 +200,8 @@ int writer_add(struct writer *w, uint32_t kind, const char *topic, const void *b
 	if (length)
 		memcpy(copy + head, bytes, length);
 	*writer_at(w, w->count++) = (struct writer_value){
-		copy, (uint32_t)(head + length), kind, now + (uint64_t)w->timeout * 1000, done, data,
+		copy, (uint32_t)(head + length), kind, now + (uint64_t)w->timeout * 1000, done,
+		data,
 	};
 	w->added++;
 	w->due = true;

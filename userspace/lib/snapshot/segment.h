@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * Segments keep the trimmed values that no application's state covers. A segment is a snapshot file
- * that has all such values above &snapshot.after, up to &snapshot.instance. A tombstone is a segment
- * without values, for a range whose values are gone. A range without either is a hole, which the
- * helper fills from the members. Functions fail as in snapshot.h. P22b
+ * that has all such values above &snapshot.after, up to &snapshot.instance. A tombstone is a
+ * segment without values, for a range whose values are gone. A range without either is a hole,
+ * which the helper fills from the members. Functions fail as in snapshot.h. P22b
  */
 #ifndef PAXOSNL_SEGMENT_H
 #define PAXOSNL_SEGMENT_H

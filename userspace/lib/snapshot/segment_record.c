@@ -32,7 +32,8 @@ static size_t record_size(uint32_t length)
 bool segment_put(uint8_t *body, size_t *length, const struct segment_value *v)
 {
 	const struct paxosnl_entry *e = &v->entry;
-	const size_t size = record_size(e->length), room = SNAPSHOT_BLOCK - *length % SNAPSHOT_BLOCK;
+	const size_t size = record_size(e->length);
+	const size_t room = SNAPSHOT_BLOCK - *length % SNAPSHOT_BLOCK;
 	const size_t at = size > room ? *length + room : *length;
 	struct segment_record *r;
 

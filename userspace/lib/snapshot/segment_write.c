@@ -220,7 +220,8 @@ static int segment_clip(struct segments *all, struct snapshot *s, uint64_t *upto
 	rc = segment_copy(&w, s, s->instance);
 	if (rc)
 		return s->error ? segment_unreadable(all, s, rc) : rc;
-	if (!strcmp(segment_name(s->after, s->instance, old), segment_name(*upto, s->instance, new)))
+	segment_name(s->after, s->instance, old);
+	if (!strcmp(old, segment_name(*upto, s->instance, new)))
 		return 0;
 	return segment_delete(all, s->after, s->instance);
 }

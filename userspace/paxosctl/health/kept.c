@@ -47,5 +47,6 @@ void check_kept(struct health *h)
 			      " on, and its readers wait there", s.missing);
 	if (s.lost)
 		found_warning(h, IS_KEPT_LOST, 0,
-			      "no host has some of the kept values up to instance %" PRIu64, s.lost);
+			      "no host has some of the kept values up to instance %" PRIu64,
+			      s.lost);
 }

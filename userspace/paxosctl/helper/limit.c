@@ -148,10 +148,11 @@ static void limiter_drop_view(struct limiter *l)
 static void summarize_segments(const struct helper *h, struct kept_summary *s)
 {
 	const struct segment_list *list = &h->inventory.list;
+	const struct span needed = { .last = h->repairer.needed };
 	uint64_t left = s->bytes;
 	struct span hole;
 
-	if (ranges_find_hole(list, (struct span){ .last = h->repairer.needed }, &hole))
+	if (ranges_find_hole(list, needed, &hole))
 		s->missing = hole.after + 1;
 	for (size_t n = 0; n < list->count; n++) {
 		const struct segment_info *i = &list->items[n];

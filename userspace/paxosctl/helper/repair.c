@@ -140,8 +140,8 @@ void helper_repair(struct helper *h)
 	/* An earlier helper may have ended between a repair and the damaged file's deletion. */
 	is_untidy = !r->has_looked && segments_have_damage(&h->st);
 	r->has_looked = true;
-	if (!is_untidy &&
-	    !ranges_find_hole(&h->inventory.list, (struct span){ .last = r->needed }, &hole)) {
+	hole = (struct span){ .last = r->needed };
+	if (!is_untidy && !ranges_find_hole(&h->inventory.list, hole, &hole)) {
 		r->wait = 0;
 		return helper_mended(h, TROUBLE_SEGMENTS);
 	}

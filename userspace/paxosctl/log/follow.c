@@ -19,7 +19,7 @@
 #define FOLLOW_HOLE	200	/* ms between two looks for a segment that the node lacks */
 
 /* Marks the origin of the log in &follow.start. */
-#define FOLLOW_ORIGIN	(1ull << 63)
+#define FOLLOW_ORIGIN	0x8000000000000000ull
 
 #define FOLLOW_GO_ON \
 	"; read the missing values on a node that has them, or go on without them by giving \"from %" \
@@ -62,8 +62,8 @@
  *	first lost one. 0 = none is lost.
  * @resume: the user's "from", which counts only if the state file's position is trimmed or lost
  * @topic_hash: hash of the topic of the state file, 0 = not known
- * @start: the first instance for a state file whose reader has passed none yet, 0 = any. After that,
- *	the file has the origin of the log in its place, with FOLLOW_ORIGIN.
+ * @start: the first instance for a state file whose reader has passed none yet, 0 = any. After
+ *	that, the file has the origin of the log in its place, with FOLLOW_ORIGIN.
  * @origin: that value for this log, 0 = not known
  * @caught_up: the command has read all of the log once
  * @matched: a value has had the topic, or an earlier run has used it
@@ -393,7 +393,8 @@ static int follow_read_backlog(struct follow *follow)
 			backlog_close(b);
 		} else if (step == -ERANGE) {
 			backlog_close(b);
-			rc = follow_gone(follow, b->reader.have, follow->st.group.trim, b->gone + 1);
+			rc = follow_gone(follow, b->reader.have, follow->st.group.trim,
+					 b->gone + 1);
 		} else if (step == -ESTALE && *follow->file.path) {
 			rc = follow_refuse_file(follow);
 		} else if (step < 0) {

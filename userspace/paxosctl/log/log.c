@@ -15,7 +15,6 @@
 #include "snapshot/summary.h"
 #include "trim/trim.h"
 
-
 #define SHOW_STALE	"add \"stale\" to see this node's log, which may be out of date"
 
 /* Has the group a recovery or a restore in its history? */

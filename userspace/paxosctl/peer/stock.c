@@ -6,7 +6,7 @@
 
 #include "ask.h"
 
-#define RANGES_MAX	(1 << 20)
+#define RANGES_MAX	1048576
 
 enum {
 	STOCK_COMPLETE = 1, STOCK_DAMAGE = 2, STOCK_KEEPS = 4, STOCK_FIT = 8, STOCK_MARKED = 16,

@@ -261,7 +261,8 @@ static int scrub_segment(struct segments *all, const struct segment_info *info,
 		return rc == -ENOENT ? 0 : rc;
 	}
 	if (rc == -EBUSY)
-		return nl_errorf(st->nl, rc, "cannot verify %s/%s: " MEDIUM_CACHED_TEXT, st->dir, name);
+		return nl_errorf(st->nl, rc, "cannot verify %s/%s: " MEDIUM_CACHED_TEXT, st->dir,
+				 name);
 	return rc && rc != -ESTALE ? store_error(st, rc, "read", name) : 0;
 }
 

@@ -198,7 +198,7 @@ static int cover(struct store *st, uint64_t to, struct snapshot *s)
 		plan_explain(st, &v, s, &plan);
 		return -EBUSY;
 	}
-	/* The kernel may yet refuse the trim. A full disk must not, because the trim frees space. */
+	/* The kernel may yet refuse the trim. A full disk must not: the trim frees space. */
 	if (st->group.trim_policy == PAXOS_TRIM_AUTO)
 		(void)spill_values(st, to, true);
 	rc = plan_prepare(st, s, &plan);

@@ -37,7 +37,7 @@ static uint64_t spill_instance(const struct spill *s)
 	return paxosnl_sessions_next(s->t) - 1;
 }
 
-/* Get the earliest sessions after which the node has the log. The caller closes them in any case. */
+/* Get the earliest sessions after which the node has the log. The caller always closes them. */
 int spill_first_sessions(struct store *st, struct paxosnl_sessions **tp)
 {
 	struct snapshot durable __attribute__((cleanup(snapshot_close))) = { .fd = -1 };
@@ -49,7 +49,10 @@ int spill_first_sessions(struct store *st, struct paxosnl_sessions **tp)
 	if (rc == -ENODATA && !store_find_durable(st, &durable) &&
 	    durable.instance >= st->group.trim && !snapshot_read_sessions(&durable, *tp))
 		return 0;
-	return rc ? nl_errorf(st->nl, rc, "%s has no snapshot of the trimmed instances", st->dir) : 0;
+	if (rc == -ENODATA)
+		return nl_errorf(st->nl, rc, "%s has no snapshot of the trimmed instances",
+				 st->dir);
+	return rc;
 }
 
 /* Most logs have no value to keep, and this pass does not copy their bytes. */
