@@ -55,7 +55,7 @@ static void ranges_tile_the_instances_up_to_the_last_kept_value(void)
 	const struct ranges all = plan(4, 50, 55, RANGE_MISSING);
 	const struct range *r = all.items;
 
-	check(all.count == 4 && ranges_find_missing(&all) == &r[1]);
+	check(all.count == 4 && all.missing == &r[1]);
 	check(r[0].last == 10 && r[0].file == &files[0] && r[1].after == 10 && r[1].last == 20);
 	check(r[2].kind == SEGMENT_LOST && r[2].last == 40);
 	check(r[3].after == 40 && r[3].last == 50 && r[3].file == &files[3]);
@@ -65,9 +65,9 @@ static void hole_among_the_entries_is_not_missing(void)
 {
 	struct ranges all = plan(4, 50, 10, RANGE_MISSING);
 
-	check(all.count == 1 && !ranges_find_missing(&all));
+	check(all.count == 1 && !all.missing);
 	all = plan(1, 50, 15, RANGE_MISSING);
-	check(all.count == 2 && ranges_end(&all) == 15 && ranges_find_missing(&all));
+	check(all.count == 2 && ranges_end(&all) == 15 && all.missing);
 }
 
 static void only_discarded_values_fit_the_first_version(void)

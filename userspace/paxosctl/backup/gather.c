@@ -60,7 +60,7 @@ int gather_plan(struct gather *g, struct store *st, struct snapshot *sessions, u
 	/* Without their sessions, the earlier entries of the backup reach no reader. */
 	start = MAX(start, sessions->instance);
 	rc = segments_open(&g->all, st) ? : gather_list(g, upto, start);
-	while (!rc && ranges_find_missing(&g->ranges) && now_ms() < deadline && !stop_asked()) {
+	while (!rc && g->ranges.missing && now_ms() < deadline && !stop_asked()) {
 		stop_wait(-1, GATHER_PAUSE);
 		rc = gather_list(g, upto, start);
 	}

@@ -28,10 +28,12 @@ struct range {
  * struct ranges - consecutive ranges from instance 1
  * @items: has room for two ranges for each of the node's segments, and for one more
  * @count: their number
+ * @missing: the first one of the kind RANGE_MISSING, NULL = there is none
  */
 struct ranges {
 	struct range *items;
 	size_t count;
+	const struct range *missing;
 };
 
 static inline uint64_t ranges_end(const struct ranges *all)
@@ -50,6 +52,8 @@ static inline void ranges_extend(struct ranges *all, uint64_t last, uint64_t kin
 		all->items[all->count - 1].last = last;
 	else
 		all->items[all->count++] = (struct range){ after, last, kind, file };
+	if (kind == RANGE_MISSING && !all->missing)
+		all->missing = &all->items[all->count - 1];
 }
 
 /*
@@ -67,15 +71,6 @@ static inline void ranges_plan(struct ranges *all, const struct segment_list *li
 			ranges_extend(all, MIN(file->last, upto), file->kind, file);
 	}
 	ranges_extend(all, MIN(upto, start), hole, NULL);
-}
-
-/* Get the first hole, NULL = there is none. */
-static inline const struct range *ranges_find_missing(const struct ranges *all)
-{
-	for (size_t i = 0; i < all->count; i++)
-		if (all->items[i].kind == RANGE_MISSING)
-			return &all->items[i];
-	return NULL;
 }
 
 /* A backup without ranges says that all kept values were discarded. Is that true? */

@@ -210,7 +210,7 @@ static int save_gather(struct save *s, struct gather *g, struct snapshot *sessio
 
 	if (gather_plan(g, &s->st, sessions, start, waits ? now_ms() + s->timeout : 0))
 		return save_refuse(s);
-	hole = ranges_find_missing(&g->ranges);
+	hole = g->ranges.missing;
 	if (!hole || s->stale || stop_asked())
 		return EXIT_DONE;
 	fail("cannot back up \"%s\": this node has yet to get the values of instances %" PRIu64
