@@ -30,11 +30,11 @@ note_rate() {
 
 # broadcast_row NAME COMMAND...: the command adds scenes and rates
 broadcast_row() {
-	local scenes=all row
+	local scenes=all
 
 	: >/tmp/rates
-	row=$(latency_row "$@") &&
-		jq -c --slurpfile rates /tmp/rates '.per_second = ($rates | add)' <<<"$row"
+	latency_row "$@" >/tmp/latencies &&
+		jq -c --slurpfile rates /tmp/rates '.per_second = ($rates | add)' /tmp/latencies
 }
 
 # broadcast_follow NAME COUNT: the time includes the start of the tool
