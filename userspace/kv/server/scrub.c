@@ -67,30 +67,33 @@ static struct audit_view look(void)
 	};
 }
 
-static void print_nodes(char *text, size_t size, uint64_t nodes)
+/* Returns NULL for the empty set, about which the server asks after each step. */
+static const char *print_nodes(char *text, size_t size, uint64_t nodes)
 {
-	size_t length = (size_t)snprintf(text, size, nodes & (nodes - 1) ? "nodes" : "node");
 	const char *comma = "";
+	size_t length;
 
+	if (!nodes)
+		return NULL;
+	length = (size_t)snprintf(text, size, nodes & (nodes - 1) ? "nodes" : "node");
 	for (; nodes && length < size; nodes &= nodes - 1, comma = ",")
 		length += (size_t)snprintf(text + length, size - length, "%s %d", comma,
 					   __builtin_ctzll(nodes) + 1);
+	return text;
 }
 
 const char *scrub_name_differing(void)
 {
 	static char text[80];
 
-	print_nodes(text, sizeof(text), told.differing);
-	return told.differing ? text : NULL;
+	return print_nodes(text, sizeof(text), told.differing);
 }
 
 const char *scrub_name_uncompared(void)
 {
 	static char text[80];
 
-	print_nodes(text, sizeof(text), uncompared);
-	return uncompared ? text : NULL;
+	return print_nodes(text, sizeof(text), uncompared);
 }
 
 /* If no copy is intact, the operator may still be able to write that key anew. */
