@@ -15,8 +15,8 @@ static uint64_t recovery_at(const struct paxos_channel_roster *roster, uint64_t 
 	uint64_t last = 0;
 	int i;
 
-	for (i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
-		if (roster->recovery[i] && roster->recovery[i] <= instance)
+	for (i = 0; i < PAXOS_CHANNEL_RECOVERIES && roster->recovery[i]; i++)
+		if (roster->recovery[i] <= instance)
 			last = roster->recovery[i];
 	return last;
 }

@@ -185,10 +185,9 @@ void flushed_resume(struct reader *r)
 	f->begun = false;
 }
 
-static void flushed_keep_running(struct reader *r)
+static void flushed_keep_running(struct reader *r, uint64_t now)
 {
 	struct flushed *f = &r->flushed;
-	const uint64_t now = nl_now();
 	int rc;
 
 	if (now < f->running_at || r->unadmitted || !f->begun || f->withdrawn || f->quarantine)
@@ -219,12 +218,12 @@ static bool flushed_may_store(const struct reader *r)
  * The reader must have checked the service's state. A service with "freeze" accepts threads, so it
  * does not wait for the two flushes of the file.
  */
-int flushed_store(struct reader *r)
+int flushed_store(struct reader *r, uint64_t now)
 {
 	struct flushed *f = &r->flushed;
 	int rc;
 
-	flushed_keep_running(r);
+	flushed_keep_running(r, now);
 	rc = flushed_collect(r, false);
 	if (rc || !flushed_may_store(r))
 		return rc;

@@ -688,7 +688,7 @@ static int reader_keep_state(struct reader *r)
 	reader_check_file(r, now);
 	if (reader_is_due(r, now) && reader_save(r) && r->unsaved)
 		return r->unsaved;
-	return reader_is_durable(r) ? flushed_store(r) : 0;
+	return reader_is_durable(r) ? flushed_store(r, now) : 0;
 }
 
 /*

@@ -284,7 +284,7 @@ void flushed_quarantine(struct reader *r, enum paxosnl_quarantine what);
 [[nodiscard]] int flushed_tell_quarantine(struct reader *r);
 void flushed_resume(struct reader *r);
 void flushed_disown(struct reader *r);
-[[nodiscard]] int flushed_store(struct reader *r);
+[[nodiscard]] int flushed_store(struct reader *r, uint64_t now);
 void flushed_stall(struct reader *r);
 void flushed_end(struct reader *r);
 

@@ -31,8 +31,8 @@ static inline uint64_t lineage_of(const struct paxos_channel_journal *j, uint64_
 {
 	uint64_t recovery = 0;
 
-	for (int i = 0; i < PAXOS_CHANNEL_RECOVERIES; i++)
-		if (j->recovery[i] && j->recovery[i] <= instance)
+	for (int i = 0; i < PAXOS_CHANNEL_RECOVERIES && j->recovery[i]; i++)
+		if (j->recovery[i] <= instance)
 			recovery = j->recovery[i];
 	return j->origin ? (j->origin ^ recovery) ? : 1 : 0;
 }
