@@ -2620,7 +2620,7 @@ static void holders_never_overlap(void)
 	check(turns > 30);
 }
 
-static void run_all(void)
+static void run_without_locks(void)
 {
 	run(values_are_applied_once_and_in_order);
 	run(timeout_is_not_known_until_it_is_resolved);
@@ -2678,6 +2678,11 @@ static void run_all(void)
 	run(trim_during_a_backlog_loses_nothing);
 	run(handle_belongs_to_its_first_user_after_fork);
 	run(child_saves_although_a_save_stays_in_the_parent);
+}
+
+static void run_all(void)
+{
+	run_without_locks();
 	run(queue_is_fair_and_tokens_are_instances);
 	run(try_leaves_no_claim);
 	run(try_after_a_long_log_gets_a_free_lock);

@@ -10,11 +10,22 @@
 #define LOST(a, b)	{ .after = (a), .last = (b), .kind = SEGMENT_LOST }
 
 #define ITEMS(...)	((struct segment_info[]){ __VA_ARGS__ })
-#define LIST(...) \
-	((struct segment_list){ ITEMS(__VA_ARGS__), ARRAY_SIZE(ITEMS(__VA_ARGS__)) })
+#define LIST(...)	make_list(ITEMS(__VA_ARGS__), ARRAY_SIZE(ITEMS(__VA_ARGS__)))
 
 /* The tests decide for node 1. */
 static struct stocks all;
+
+static struct segment_list make_list(const struct segment_info *items, size_t count)
+{
+	static struct segment_info pool[128];
+	static size_t used;
+	const struct segment_list list = { .items = pool + used, .count = count };
+
+	used += count;
+	check(used <= ARRAY_SIZE(pool));
+	memcpy(list.items, items, count * sizeof(*items));
+	return list;
+}
 
 static void three_voters_answer(void)
 {

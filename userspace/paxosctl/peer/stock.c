@@ -24,16 +24,10 @@ struct transfer_range {
 	uint64_t kind;
 };
 
-static void ranges_free(struct transfer_range **ranges)
-{
-	free(*ranges);
-}
-
 int stock_send(struct transfer *t, const struct stock *s)
 {
 	const size_t count = s->ranges.count;
-	struct transfer_range *out __attribute__((cleanup(ranges_free))) =
-		calloc(count + 1, sizeof(*out));
+	struct transfer_range *out = calloc(count + 1, sizeof(*out));
 	const struct transfer_stock head = {
 		.flags = htobe64(s->is_complete * STOCK_COMPLETE | s->has_damage * STOCK_DAMAGE |
 				 s->keeps * STOCK_KEEPS | s->is_fit * STOCK_FIT |
@@ -41,6 +35,7 @@ int stock_send(struct transfer *t, const struct stock *s)
 		.count = htobe64(count),
 	};
 	const uint64_t length = HAS_HOLDINGS;
+	int rc;
 
 	if (!out)
 		return -ENOMEM;
@@ -50,14 +45,15 @@ int stock_send(struct transfer *t, const struct stock *s)
 			.last = htobe64(s->ranges.items[i].last),
 			.kind = htobe64(s->ranges.items[i].kind),
 		};
-	return transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &head, sizeof(head)) ? :
-	       count ? transfer_put(t, out, count * sizeof(*out)) : 0;
+	rc = transfer_put(t, &length, sizeof(length)) ? : transfer_put(t, &head, sizeof(head)) ? :
+	     count ? transfer_put(t, out, count * sizeof(*out)) : 0;
+	free(out);
+	return rc;
 }
 
 static int stock_receive_ranges(struct transfer *t, size_t count, struct segment_list *list)
 {
-	struct transfer_range *in __attribute__((cleanup(ranges_free))) =
-		calloc(count, sizeof(*in));
+	struct transfer_range *in = calloc(count, sizeof(*in));
 	uint64_t after = 0;
 	int rc;
 
@@ -75,6 +71,7 @@ static int stock_receive_ranges(struct transfer *t, size_t count, struct segment
 			.kind = (enum segment_kind)kind,
 		};
 	}
+	free(in);
 	if (rc)
 		segment_list_free(list);
 	return rc;
