@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """broadcast.py COUNT SEED: readers that stop and return get each of COUNT values once, in order.
 
-Each round appends values, and disturbs one node meanwhile. P22b
+Each round appends values, and disturbs one node meanwhile. The cluster test "broadcast-faults" has
+the faults that need the module. P22b
 """
 
 import bisect
