@@ -125,6 +125,9 @@ $(build)/obj/lib/%.o: $(here)lib/%.c $(top)/VERSION $(lastword $(MAKEFILE_LIST))
 	$(call say,CC)$(CC) $(flags) $(lib_cflags) -DPAXOS_VERSION='"$(VERSION)"' -fPIC \
 		-fno-semantic-interposition -fno-lto -c -o $@ $<
 
+# XXH3 needs a third fewer instructions with its loops unrolled.
+$(build)/obj/lib/snapshot/snapshot.o: lib_cflags += -funroll-loops
+
 $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) $(lib_cflags) $(ctl_cflags) -I$(here)paxosctl \
