@@ -66,6 +66,8 @@ struct limiter {
 	uint64_t asked_prefix;		/* likewise, 0 = they were never asked */
 	uint64_t trim;			/* the trim point at the last summary */
 	uint64_t trimmed_at;		/* likewise, &helper.trimmed_at */
+	uint64_t roomy_until;		/* the disk of an idle node is not examined before */
+	uint64_t roomy_prefix;		/* the decided prefix of that node */
 	bool has_spill_failed;		/* there are values to keep, and the disk was full */
 };
 

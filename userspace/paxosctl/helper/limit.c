@@ -17,6 +17,8 @@
 #include "logic/kept.h"
 #include "run.h"
 
+#define IDLE_LOOK	(15 * ROUND)	/* between two looks at the disk of an idle node */
+
 /* The memory that all processes of the helper share. */
 static struct {
 	uint64_t answer;		/* to WANT_ROOM, 0 = the node keeps no values */
@@ -175,11 +177,20 @@ static uint64_t limiter_free_bytes(const struct helper *h)
 }
 
 /* The first values need room too. Mostly the reserve, which takes longer to find, is far off. */
-static bool limiter_is_cramped(const struct helper *h)
+static bool limiter_is_cramped(struct helper *h)
 {
-	const uint64_t free = limiter_free_bytes(h), log_size = h->st.group.log_size;
+	const struct paxosnl_group *g = &h->st.group;
+	struct limiter *l = &h->limiter;
+	uint64_t free;
 
-	return free < 2 * (log_size + SEGMENT_BYTES) && free <= log_size + spill_reserve(&h->st);
+	if (g->prefix == l->roomy_prefix && now_ms() < l->roomy_until)
+		return false;
+	free = limiter_free_bytes(h);
+	if (free < 2 * (g->log_size + SEGMENT_BYTES) && free <= g->log_size + spill_reserve(&h->st))
+		return true;
+	l->roomy_prefix = g->prefix;
+	l->roomy_until = now_ms() + IDLE_LOOK;
+	return false;
 }
 
 /* Fill in @s, and return the host's room. */
