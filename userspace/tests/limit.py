@@ -112,7 +112,8 @@ def test_writer_is_warned_then_refused_and_resumes_after_a_larger_setting():
         assert read(node=2) == lines(64)[:(refused - 1) * LINE]
         for node in NODES:
             must('group', 'set', 'demo', 'kept-size', '1G', node=node)
-        assert not shown()['kept-full']
+        assert not shown(node=3)['kept-full']
+        wait_for(lambda: not shown()['kept-full'])
         assert not append(64).returncode
         assert read(node=3) == lines(64)
         assert 'kept' not in health()[1]

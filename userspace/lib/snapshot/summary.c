@@ -122,14 +122,14 @@ void summary_read_refusal(const struct paxosnl *nl, const char *group, struct ke
 		summary_load(path, s);
 }
 
-/* The caller has made room. Give the helper the time to notice, so that the next append works. */
+/* The caller has made room. Give the helper the time to notice, so that appends work here. */
 void summary_await_room(const struct paxosnl *nl, const char *group)
 {
 	struct kept_summary s;
 
 	for (int waited = 0; waited < ROOM_PATIENCE; waited += ROOM_LOOK) {
 		summary_read_refusal(nl, group, &s);
-		if (s.verdict != LIMIT_SETTING)
+		if (s.verdict == LIMIT_OPEN)
 			return;
 		poll(NULL, 0, ROOM_LOOK);
 	}
