@@ -173,8 +173,7 @@ int main(int argc, char **argv)
 {
 	const char *verb = argc > 1 ? argv[1] : "";
 
-	require(argc == (strcmp(verb, "create") ? 5 : 2),
-		"usage: see tests/bench/jetstream/main.c");
+	require(argc == (strcmp(verb, "create") ? 5 : 2), "usage: see " __FILE__);
 	if (argc == 2) {
 		open_connection();
 		create();
