@@ -51,9 +51,10 @@ tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup
 
 KV := $(top)/userspace/kv
 include $(KV)/llhttp.mk
-kv := kv.c kv_log.c scratch.c $(O)/kv.a
-etcd := etcd.c $(O)/kv.a
-protobuf := protobuf.c $(O)/kv.a
+kv_library := $(O)/kv.a $(LIB)/snapshot/medium.c
+kv := kv.c kv_log.c scratch.c $(kv_library)
+etcd := etcd.c $(kv_library)
+protobuf := protobuf.c $(kv_library)
 kv_sources := $(wildcard $(addprefix $(KV)/,util/*.c store/*.c net/*.c server/*.c)) \
 	$(KV)/admin/bolt.c $(KV)/admin/etcd_file.c
 
