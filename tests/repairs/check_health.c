@@ -78,6 +78,11 @@ static void check_state(const struct host *h, const struct report *r)
 	const bool has_state = own_state(h) > MAX(h->trim, f->sessions) && !h->unreadable;
 	const uint64_t named = r->verdict.symptom[SYMPTOM_STATE_MISSING].number;
 	const bool unguarded = w.policy == PAXOS_TRIM_KEEP || w.policy == PAXOS_TRIM_MANUAL;
+	/* The remedy for a lost state would stop an application that goes on with a bad one. */
+	const bool keeps_bad = f->quarantine.state && h->app.started &&
+			       r->remedy.loss == STATE_NOWHERE;
+	const bool may_be_spared = keeps_bad && !is_asked(h, 5 * ROUND / 2);
+	const bool is_spared = keeps_bad && !is_asked(h, MINUTE);
 	bool overtaken = has_state && h->needs_snapshot && unguarded;
 	bool members = false, second = false, older = false;
 
@@ -93,12 +98,14 @@ static void check_state(const struct host *h, const struct report *r)
 	expect(shows(r, SYMPTOM_STATE_ALONE), has_state && members && !second && !h->needs_snapshot,
 	       own_state(h) && !second, "the only state");
 	expect(shows(r, SYMPTOM_STATE_MISSING),
-	       (overtaken && members) || (certain && f->mark && !h->app.running),
-	       h->needs_snapshot || (lacks && !(w.kind == APP_DURABLE && serves(h))),
+	       (overtaken && members) ||
+	       (certain && f->mark && !h->app.running && !may_be_spared),
+	       !is_spared &&
+	       (h->needs_snapshot || (lacks && !(w.kind == APP_DURABLE && serves(h)))),
 	       "a missing state");
 	expect(shows(r, SYMPTOM_NO_SESSIONS),
 	       certain && (f->mark || f->sessions < h->trim) && w.policy != PAXOS_TRIM_MANUAL &&
-	       !shows(r, SYMPTOM_STATE_MISSING),
+	       !shows(r, SYMPTOM_STATE_MISSING) && !may_be_spared,
 	       lacks && !h->needs_snapshot && w.policy != PAXOS_TRIM_MANUAL &&
 	       (f->mark || f->sessions < h->trim), "a missing snapshot");
 	expect(shows(r, SYMPTOM_BEGAN_LATE), older, older, "skipped entries");

@@ -77,6 +77,16 @@ static void share_snapshot(struct host *from, uint64_t to)
 	}
 }
 
+/* An application that gives its bad state up asks for another, and health must name the lack. */
+static void look_as_if_asked(struct host *bad)
+{
+	const struct world before = w;
+
+	ask_save(bad);
+	look_at_health();
+	w = before;
+}
+
 /* Rule 2 demands that the writes go on. Half of the runs add other faults. */
 static void play_bad_state(struct host *bad)
 {
@@ -100,6 +110,7 @@ static void play_bad_state(struct host *bad)
 			strike(any_host(), draw_fault());
 			run_for(TICK + draw(MINUTE / 3));
 			look_at_health();
+			look_as_if_asked(bad);
 		}
 	}
 	play_repair();

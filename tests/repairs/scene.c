@@ -6,6 +6,7 @@
 
 /* Each run of several seeds includes these. A change of the draws gives them other courses. */
 const uint64_t rare_seeds[] = {
+	12324,	/* an application goes on with a bad state, and no member can give one */
 	13201,	/* a learner with a dead disk is to get a vote */
 	14672,	/* a running application loses its directory under "trim manual" */
 	17661,	/* a trim overtakes each save that a removal asks for */
