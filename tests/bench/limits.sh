@@ -174,11 +174,10 @@ limits=(
 	'bulk-puts			[.scenes[].bulk_rate]|min >= 6000000'
 	'bulk-puts/bulk-puts-etcd	.scenes.leader.median <= 0.2'
 
-	# The 99th percentile of short values and the replay of long ones miss their targets, which
-	# are 1.05 and the log's rate. Their limits only guard against a regression.
+	# The replay of long values misses the log's rate, so its limit only guards against a
+	# regression. The 99th percentile of short values is above its limit.
 	'broadcast-(short|long)		.scenes|.busy.median/.busy_unkept.median <= 1.05'
-	'broadcast-short		.scenes|.busy.p99/.busy_unkept.p99 <= 1.5'
-	'broadcast-long			.scenes|.busy.p99/.busy_unkept.p99 <= 1.05'
+	'broadcast-(short|long)		.scenes|.busy.p99/.busy_unkept.p99 <= 1.05'
 	'broadcast-short		.per_second|.replay/.log >= 1'
 	'broadcast-long			.per_second.replay >= 165000'
 	'broadcast-short/broadcast-short-nats	.scenes.single.median <= 0.5'
