@@ -83,6 +83,7 @@ static int segment_set_damaged(struct segments *all, const char *name, int fd)
 	snprintf(aside, sizeof(aside), "damaged.%s", name);
 	if ((all->lock < 0 && segments_lock(&locked)) || store_rename_open(st, name, aside, fd))
 		return nl_errorf(st->nl, -EBADMSG, "%s/%s is damaged", st->dir, name);
+	all->found_damage = true;
 	return nl_errorf(st->nl, -ENOENT, "%s/%s is damaged, and is now %s", st->dir, name, aside);
 }
 

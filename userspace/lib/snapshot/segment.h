@@ -49,12 +49,14 @@ struct segment_cursor {
  * @log: the origin and the recoveries of its log; a segment of another log counts as absent
  * @lock: see segments_lock(), -1 = it is not held
  * @reserve: a write fails with -ENOSPC if it would leave fewer bytes free
+ * @found_damage: a segment has been set aside since segments_open()
  */
 struct segments {
 	struct store *st;
 	struct paxos_channel_journal log;
 	int lock;
 	uint64_t reserve;
+	bool found_damage;
 };
 
 /**

@@ -30,6 +30,8 @@ static int inventory_read(struct inventory *inv, struct store *st)
 		segment_list_free(&list);
 		rc = segments_list(&all, &list);
 	}
+	if (all.found_damage)
+		fail("a segment in %s is damaged: the disk is probably failing", st->dir);
 	if (rc || (extends && list.count == inv->list.count)) {
 		segment_list_free(&list);
 		return rc;

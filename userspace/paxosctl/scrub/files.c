@@ -266,24 +266,12 @@ static int scrub_segment(struct segments *all, const struct segment_info *info,
 	return rc && rc != -ESTALE ? store_error(st, rc, "read", name) : 0;
 }
 
-static int count_cb(const char *name, uint64_t instance, void *count)
-{
-	(void)name;
-	(void)instance;
-	++*(size_t *)count;
-	return 0;
-}
-
 /* The listing sets a segment with a damaged index aside. */
 static int list_segments(struct segments *all, struct scrub_job *job, struct segment_list *list)
 {
-	size_t before = 0, after = 0;
-	int rc;
+	const int rc = segments_list(all, list);
 
-	segments_each_damaged(all->st, count_cb, &before);
-	rc = segments_list(all, list);
-	segments_each_damaged(all->st, count_cb, &after);
-	if (after > before)
+	if (all->found_damage)
 		job->pass.damaged |= 1u << SCRUB_SEGMENTS;
 	return rc;
 }
