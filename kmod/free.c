@@ -5,6 +5,7 @@
 #include <linux/sched.h>
 #include <linux/slab.h>
 
+#include "crypto/aes_gcm.h"
 #include "crypto/universal.h"
 #include "crypto/wipe.h"
 #include "free.h"
@@ -47,6 +48,10 @@ void paxos_group_clear_core(struct paxos_core *core)
 
 static void group_free(struct paxos_group *group)
 {
+	int i;
+
+	for (i = 0; i < PAXOS_NODE_MAX; i++)
+		paxos_gcm_free(group->core.keys.traffic[i]);
 	paxos_group_clear_core(&group->core);
 	paxos_universal_free(&group->core.keys);
 	kvfree(group->core.log.dir);

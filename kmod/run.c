@@ -160,6 +160,8 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		group->sequence += ob->n_out;
 		scratch->no_trains = core->offloads.broken;
 	}
+	if (unlikely(bits & PAXOS_STEP_KEYS))
+		queue_work(workqueue, &group->rekey);
 	result->peers = bits & PAXOS_STEP_PEERS;
 	result->held = bits & PAXOS_STEP_HELD;
 	/* Trims are requests, so a message need not look for a log that has got emptier. */

@@ -7,8 +7,10 @@
 #include <linux/mutex.h>
 
 #include "aead.h"
+#include "aes_gcm.h"
 #include "cipher.h"
 #include "memory/scratch.h"
+#include "workspace.h"
 
 #define HEADER		sizeof(struct paxos_wire_header)
 #define TRAILER		(PAXOS_WIRE_AEAD_TAG + PAXOS_WIRE_NONCE)
@@ -85,6 +87,7 @@ static int choose_cipher(void)
 		return PTR_ERR(cipher);
 	if (WARN_ON_ONCE(!gives_known_result(cipher)))
 		return -ELIBBAD;
+	paxos_gcm_init();
 	/* Release, so that a CPU that sees the cipher also sees its memory. */
 	smp_store_release(&loaded, cipher);
 	return 0;
@@ -126,6 +129,8 @@ int paxos_cipher_load(void)
 
 void paxos_cipher_uninit(void)
 {
+	paxos_gcm_uninit();
 	paxos_aead_free();
+	paxos_workspace_uninit();
 	loaded = NULL;
 }

@@ -11,7 +11,6 @@
 #include <linux/fs.h>
 #include <linux/module.h>
 #include <linux/netlink.h>
-#include <linux/sched/mm.h>
 #include <linux/slab.h>
 
 #include "core/journal/restore.h"
@@ -135,7 +134,6 @@ static int store_read(struct journal_store *store)
 {
 	struct paxos_reading *r = kvzalloc(sizeof(*r), GFP_KERNEL | __GFP_NOWARN);
 	struct paxos_group *group = store->group;
-	struct mem_cgroup *old;
 	int err;
 
 	if (!r) {
@@ -145,16 +143,14 @@ static int store_read(struct journal_store *store)
 	r->core = group->core;
 	r->restore.reader.disk = &store->file.disk;
 	r->restore.refill = store_refill;
-	old = set_active_memcg(group->memcg);
 	paxos_disk_begin_scan(&store->file);
-	set_active_memcg(old);
 	err = paxos_restore(&r->core, &store->journal, &r->restore);
 	if (err) {
 		paxos_group_clear_core(&r->core);
 		store_refill(&store->file.disk);
 		store_stay_offline(group, r->restore.reader.why, err);
 		if (r->restore.reader.version)
-			pr_err("group %s: the journal has version %u, and this module reads version %u\n",
+			pr_err("group %s: the journal has version %u, and this module reads up to version %u\n",
 			       group->name, r->restore.reader.version, PAXOS_JOURNAL_VERSION);
 	} else {
 		store_report_damage(store, &r->restore);
@@ -227,6 +223,20 @@ static void store_gather(struct journal_store *store, u32 blocks, ktime_t took)
 		usleep_range(us, us + 1);
 }
 
+/* Only a journal under a bulk load has the large buffer. */
+static void store_choose_buffer(struct journal_store *store)
+{
+	struct paxos_journal *j = &store->journal;
+	const bool large = paxos_journal_wants_long(j);
+	u8 *buf;
+
+	if (large == j->has_long_buf)
+		return;
+	buf = paxos_disk_choose_buffer(&store->file, large);
+	if (buf)
+		paxos_journal_set_buffer(j, buf, large);
+}
+
 /* Write the next batch, wait until it is durable, and send the answers that depend on it. */
 static int store_write(struct journal_store *store)
 {
@@ -271,9 +281,11 @@ static int store_write(struct journal_store *store)
 	paxos_journal_done(j, err, ktime_to_ms(ended), &event);
 	while (!paxos_group_step(group, &event) && event.more)
 		cond_resched();
-	if (!err)
-		store_gather(store, n, ended - began);
-	return err;
+	if (err)
+		return err;
+	store_choose_buffer(store);
+	store_gather(store, n, ended - began);
+	return 0;
 }
 
 /*
@@ -408,6 +420,7 @@ int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 		return -ERANGE;
 	}
 	store->file.cancel = &group->dead;
+	store->file.memcg = group->memcg;
 	store->journal.buf = store->file.buf;
 	err = store_insert(store, extack);
 	if (err)

@@ -5,7 +5,7 @@
 # "plaintext". The disks answer at once, and node 1 leads. NAME_run prints the row NAME.
 
 joined_options=()	# for "cluster create"
-joined_traffic=plaintext	# or "encrypt"
+joined_traffic=${TRAFFIC:-plaintext}	# or "encrypt"
 voters=(1 2 3)
 
 # joined_host NODE COMMAND...: run a command with the directories of a node

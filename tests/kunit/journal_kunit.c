@@ -66,7 +66,7 @@ static u32 count_slots(const u8 *batch)
 	const struct paxos_journal_slot *slot;
 	u32 at = sizeof(*w), n;
 
-	for (n = 0; at < be32_to_cpu(w->node); n++) {
+	for (n = 0; at < paxos_batch_node(w); n++) {
 		slot = (const void *)(batch + at);
 		at += paxos_ring_slot_size(be32_to_cpu(slot->length));
 	}
@@ -75,7 +75,7 @@ static u32 count_slots(const u8 *batch)
 
 static bool is_padded(const u8 *batch, u32 n)
 {
-	u32 at = be32_to_cpu(((const struct paxos_journal_batch *)batch)->length);
+	u32 at = paxos_batch_length((const void *)batch);
 
 	while (at < n * BLOCK && !batch[at])
 		at++;

@@ -48,7 +48,7 @@ void rot_written(struct sim_disk *d, struct extent e)
 /* Check the flag of the batch that was just written, before the checkers see that batch. */
 void rot_inspect(struct sim_disk *d)
 {
-	const uint32_t end = be32toh(((const struct paxos_journal_batch *)d->buf)->node);
+	const uint32_t end = paxos_batch_node((const void *)d->buf);
 	const struct paxos_journal_node *base = (const void *)(d->buf + end);
 	const struct paxos_journal_slot *w;
 	struct paxos_vid id;

@@ -2,12 +2,15 @@
 /* Replaces the files of the module that are about a host: its memory, timers, sockets and links. */
 #include "control/peer.h"
 #include "core/state/submission.h"
+#include "crypto/aes_gcm.h"
+#include "crypto/aes_gcm.h"
 #include "crypto/universal.h"
 #include "crypto/wipe.h"
 #include "group/quota.h"
 #include "group/timer.h"
 #include "input/journal_work.h"
 #include "input/receive.h"
+#include "input/traffic_work.h"
 #include "memory/scratch.h"
 #include "memory/slab.h"
 #include "net/backlog.h"
@@ -152,6 +155,9 @@ RETURN(0, int, paxos_addr_check_public, struct net *net, const struct paxos_addr
 RETURN(false, bool, paxos_universal_exists, void)
 RETURN(0, int, paxos_universal_set, struct paxos_keyring *ring, u8 i, const struct paxos_key *key)
 IGNORE(paxos_universal_free, struct paxos_keyring *ring)
+RETURN(false, bool, paxos_gcm_exists, void)
+IGNORE(paxos_gcm_free, struct paxos_traffic_key *key)
+IGNORE(paxos_traffic_work, struct work_struct *work)
 IGNORE(paxos_wipe_cpus, void)
 RETURN(0, u64, paxos_remote_epoch, struct paxos_net *home)
 IGNORE(paxos_remote_end_epoch, struct paxos_net *home)

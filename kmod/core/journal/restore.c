@@ -136,7 +136,7 @@ static int restore_slots(struct paxos_restore *r, struct paxos_core *core, struc
 		if (err <= 0)
 			return err ? err : restore_refuse(r, WHY_CHANGED);
 		memcpy(&head, batch, sizeof(head));
-		for (at = sizeof(head); at < be32_to_cpu(head.node);
+		for (at = sizeof(head); at < paxos_batch_node(&head);
 		     at += paxos_ring_slot_size(be32_to_cpu(w.length))) {
 			memcpy(&w, batch + at, sizeof(w));
 			err = restore_slot(r, core, &w, batch + at + sizeof(w));

@@ -16,6 +16,7 @@
 #include "replica/plausible.h"
 #include "replica/rekey.h"
 #include "state/divergence.h"
+#include "traffic.h"
 #include "transport/flow.h"
 #include "transport/loss.h"
 
@@ -254,6 +255,8 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 			paxos_bootstrap_send_init(core, paxos_node_bit(from), ob);
 	}
 	paxos_features_hello(core, from, msg, known, ob);
+	if (msg->hello.has_traffic)
+		paxos_traffic_hello(core, header, msg);
 	if (news) {
 		note = paxos_outbox_note(ob, PAXOS_NOTE_MEMBER);
 		if (note)
@@ -287,10 +290,13 @@ static u64 members_to_ask(const struct paxos_core *core)
 static void greet_members(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	const u64 asked = members_to_ask(core);
+	struct paxos_out *question = paxos_core_send_hello(core, asked, true, ob);
 
-	if (paxos_core_send_hello(core, asked, true, ob))
+	if (question)
 		paxos_flow_asked(core, asked);
-	paxos_core_send_hello(core, core->members & ~asked, false, ob);
+	paxos_traffic_announce(core, question, ob);
+	paxos_traffic_announce(core, paxos_core_send_hello(core, core->members & ~asked, false, ob),
+			       ob);
 }
 
 /* A learner reports to the voters, and to the members that may depend on it as their relay. */
@@ -321,6 +327,8 @@ void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 	paxos_hold_check(core, ob);
 	if (core->now >= core->hello_at) {
 		paxos_change_tick(core, ob);
+		paxos_features_tick(core);
+		paxos_traffic_tick(core);
 		/*
 		 * A restarted voter does not vote until its questions are answered. So it repeats
 		 * its questions sooner than usual, in case a question was lost.

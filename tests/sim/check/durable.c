@@ -55,12 +55,12 @@ void durable_saved(struct sim *sim, const struct sim_node *node, const uint8_t *
 	if (!*saved)
 		abort();
 	memcpy(&w, batch, sizeof(w));
-	while (at < be32toh(w.node)) {
+	while (at < paxos_batch_node(&w)) {
 		memcpy(&slot, batch + at, sizeof(slot));
 		save_slot(*saved, &slot);
 		at += sizeof(slot) + (be32toh(slot.length) + 7) / 8 * 8;
 	}
-	if (at != be32toh(w.node))
+	if (at != paxos_batch_node(&w))
 		sim_fail(sim, "durable: node %u writes a batch with a wrong length", node->id);
 	memcpy(&state, batch + at, sizeof(state));
 	(*saved)->prefix = be64toh(state.prefix);

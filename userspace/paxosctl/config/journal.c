@@ -51,7 +51,7 @@ struct journal {
 };
 
 /* O_DIRECT needs aligned memory. */
-static alignas(BLOCK) uint8_t buffer[PAXOS_BATCH_BYTES];
+static alignas(BLOCK) uint8_t buffer[PAXOS_LONG_BYTES];
 
 static int journal_read(struct paxos_disk *disk, uint64_t block, uint32_t n, const uint8_t **bytes)
 {
