@@ -31,7 +31,7 @@ uint8_t *disk_touch(struct sim_disk *d, struct extent e)
 
 static int read_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n, const uint8_t **bytes)
 {
-	static uint64_t zeros[PAXOS_BATCH_BYTES / 8];
+	static uint64_t zeros[PAXOS_LONG_BYTES / 8];
 	struct sim_disk *d = (struct sim_disk *)disk;
 
 	*bytes = block >= d->low && block + n <= d->high ? (uint8_t *)zeros :
@@ -135,9 +135,10 @@ void disk_write(struct sim *sim, struct sim_node *node)
 	/* Short batches end with the other faults, because they make a pass take seconds. */
 	if (sim->now >= sim->end)
 		d->journal.unused = 0;
-	/* Other steps may run between two parts of a long batch. */
-	if (!paxos_journal_fill(&d->journal, &node->core))
-		return wake(sim, node, sim->now + 100);
+	/* Other steps may run between two parts of a batch. In a timed scene, the CPU is free. */
+	while (!paxos_journal_fill(&d->journal, &node->core))
+		if (!is_timed(sim))
+			return wake(sim, node, sim->now + 100);
 	if (paxos_journal_seal(&d->journal, now, &d->write.at, &d->write.n))
 		sim_fail(sim, "disk: node %u finds no room in its journal", node->id);
 	d->writes++;
@@ -194,6 +195,8 @@ static void end_write(struct sim *sim, struct sim_node *node)
 	do
 		node_step(sim, node, &ev);
 	while (ev.more);
+	if (paxos_journal_wants_long(&d->journal) != d->journal.has_long_buf)
+		paxos_journal_set_buffer(&d->journal, d->buf, !d->journal.has_long_buf);
 }
 
 void disk_written(struct sim *sim, const struct sim_event *event)
@@ -239,6 +242,9 @@ static void format(struct sim *sim, struct sim_node *node)
 	node->disk = d;
 	rng = disk_rng(d, KNOB_disk);
 	paxos_ring_make(&ring, node->core.config.incarnation, d->disk.blocks);
+	/* A timed scene must not measure the change of the format. */
+	if (is_timed(sim))
+		ring.version = PAXOS_JOURNAL_VERSION;
 	d->disk.blocks += SPARE;
 	ring.tail.place = ring.blocks - PAXOS_JOURNAL_BATCH - rng_below(&rng, 50);
 	d->high = paxos_ring_block(&ring, ring.tail.place);

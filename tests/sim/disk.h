@@ -102,7 +102,7 @@ struct sim_disk {
 	uint64_t low;
 	uint64_t high;
 	uint8_t *bytes;
-	uint8_t buf[PAXOS_BATCH_BYTES];
+	uint8_t buf[PAXOS_LONG_BYTES];
 };
 
 /* disk.c */

@@ -10,6 +10,7 @@
 #include <linux/paxos_journal.h>
 
 #include "check.h"
+#include "journal/ring.h"
 
 /* An instance on the disk. @ballot is UINT64_MAX if the value is chosen without a vote. */
 struct saved_slot {
