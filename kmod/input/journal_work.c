@@ -32,6 +32,11 @@
 #define GATHER_MIN_US	100
 #define GATHER_MAX_US	1000LL
 
+/*
+ * After a failure, the large buffer is not allocated for this long, because each attempt reclaims.
+ */
+#define LARGE_RETRY_MS	1000
+
 /**
  * struct journal_store - an open journal and its group
  * @journal: state of the journal; only the thread may use it while &paxos_group.write_at is 0
@@ -39,6 +44,7 @@
  * @group: the group
  * @thread: runs store_run()
  * @entry: entry in the list of all stores
+ * @large_at: time in ms before which the large buffer is not allocated
  */
 struct journal_store {
 	struct paxos_journal journal;
@@ -46,6 +52,7 @@ struct journal_store {
 	struct paxos_group *group;
 	struct paxos_thread thread;
 	struct list_head entry;
+	u64 large_at;
 };
 
 /**
@@ -137,7 +144,7 @@ static int store_read(struct journal_store *store)
 	int err;
 
 	if (!r) {
-		store_stay_offline(group, "there is no memory to read the journal", -ENOMEM);
+		store_stay_offline(group, paxos_ring_no_memory, -ENOMEM);
 		return -ENOMEM;
 	}
 	r->core = group->core;
@@ -230,11 +237,13 @@ static void store_choose_buffer(struct journal_store *store)
 	const bool large = paxos_journal_wants_long(j);
 	u8 *buf;
 
-	if (large == j->has_long_buf)
+	if (large == j->has_long_buf || j->at < store->large_at)
 		return;
 	buf = paxos_disk_choose_buffer(&store->file, large);
 	if (buf)
 		paxos_journal_set_buffer(j, buf, large);
+	else
+		store->large_at = j->at + LARGE_RETRY_MS;
 }
 
 /* Write the next batch, wait until it is durable, and send the answers that depend on it. */

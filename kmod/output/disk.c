@@ -167,7 +167,7 @@ static int disk_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes
 		*bytes = f->buf;
 		return disk_transfer(f, ITER_DEST, f->buf, f->pages, block, n);
 	}
-	if (!alloc_large(f, __GFP_RETRY_MAYFAIL))
+	if (!alloc_large(f, 0))
 		return -ENOMEM;
 	*bytes = f->large->buf;
 	return disk_transfer(f, ITER_DEST, f->large->buf, f->large->pages, block, n);

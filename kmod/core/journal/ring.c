@@ -29,6 +29,8 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
 
 const char paxos_ring_damaged[] =
 	"the journal is damaged: replace it by a new one";
+const char paxos_ring_no_memory[] =
+	"there is no memory to read the journal";
 const char paxos_ring_invalid[] =
 	"the journal contradicts itself: replace it by a new one";
 
@@ -238,7 +240,7 @@ static int read_blocks(struct paxos_ring_reader *reader, u64 block, u32 n)
 
 	reader->n = 0;
 	if (err)
-		reader->why = WHY_UNREADABLE;
+		reader->why = err == -ENOMEM ? paxos_ring_no_memory : WHY_UNREADABLE;
 	return err;
 }
 

@@ -191,6 +191,7 @@ static inline u32 paxos_ring_node_size(const struct paxos_journal_node *node)
 
 /* With these values of &paxos_ring_reader.why, only a new journal helps. */
 extern const char paxos_ring_damaged[], paxos_ring_invalid[];
+extern const char paxos_ring_no_memory[];
 
 u64 paxos_ring_least(u64 log_size);
 u64 paxos_ring_log_size(u64 bytes);
