@@ -10,7 +10,6 @@
 #include <linux/slab.h>
 
 #include "aes_gcm.h"
-#include "cipher.h"
 #include "memory/scratch.h"
 #include "workspace.h"
 
@@ -88,8 +87,14 @@ void paxos_gcm_free(struct paxos_traffic_key *key)
 
 bool paxos_gcm_exists(void)
 {
-	/* The first exchange needs XChaCha20-Poly1305, and that is published after the sample. */
-	return paxos_cipher_get() && sample;
+	/* Pairs with paxos_gcm_load(). */
+	return smp_load_acquire(&sample);
+}
+
+/* May @key be used here without the kernel's portable code, which is slow and has lookup tables? */
+bool paxos_gcm_is_fast(const struct paxos_traffic_key *key)
+{
+	return !container_of(key, struct gcm_key, key)->internal || paxos_may_use_internal_gcm();
 }
 
 /**
@@ -149,30 +154,40 @@ static bool passes_test(struct crypto_aead *tfm)
 				    sizeof(known)));
 }
 
-/* The template "gcm_base" combines separate algorithms, and is slower than ChaCha20. */
-static bool is_fast(const struct gcm_key *g)
+/* These drivers combine separate algorithms, and are slower than ChaCha20. */
+static bool is_generic(struct crypto_aead *tfm)
 {
-	return g->internal || !strstarts(driver_of(g->tfm), "gcm_base(");
+	return strstarts(driver_of(tfm), "gcm_base(") || !strcmp(driver_of(tfm), "gcm-aes-lib");
 }
 
-void paxos_gcm_init(void)
+/**
+ * paxos_gcm_load - look for a fast driver, unless there is one already
+ *
+ * A module that is built into the kernel starts before that driver, so each new group tries again.
+ *
+ * Context: process, in paxos_cipher_load().
+ */
+void paxos_gcm_load(void)
 {
 	u8 bytes[PAXOS_KEY_LEN];
+	struct gcm_key *g;
 
-	if (!PAXOS_HAS_AEAD || !paxos_cpu_has_gcm())
+	if (!PAXOS_HAS_AEAD || !paxos_cpu_has_gcm() || sample)
 		return;
 	/* During the boot, udev may not have loaded the CPU's driver yet. */
 	request_module("crypto-aes");
-	sample = kzalloc(sizeof(*sample), GFP_KERNEL);
-	if (!sample)
+	g = kzalloc(sizeof(*g), GFP_KERNEL);
+	if (!g)
 		return;
 	fill_test_bytes(bytes, sizeof(bytes));
-	sample->tfm = alloc_tfm("gcm(aes)", 0, bytes);
+	g->tfm = alloc_tfm("gcm(aes)", 0, bytes);
 	if (paxos_may_use_internal_gcm())
-		sample->internal = alloc_tfm("__gcm(aes)", CRYPTO_ALG_INTERNAL, bytes);
-	if (!sample->tfm || !is_fast(sample) || !passes_test(sample->tfm) ||
-	    (sample->internal && !passes_test(sample->internal)))
-		paxos_gcm_uninit();
+		g->internal = alloc_tfm("__gcm(aes)", CRYPTO_ALG_INTERNAL, bytes);
+	if (!g->tfm || !passes_test(g->tfm) ||
+	    (g->internal ? !passes_test(g->internal) : is_generic(g->tfm)))
+		return paxos_gcm_free(&g->key);
+	/* Pairs with paxos_gcm_exists(). */
+	smp_store_release(&sample, g);
 }
 
 void paxos_gcm_uninit(void)

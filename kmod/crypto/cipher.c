@@ -87,7 +87,6 @@ static int choose_cipher(void)
 		return PTR_ERR(cipher);
 	if (WARN_ON_ONCE(!gives_known_result(cipher)))
 		return -ELIBBAD;
-	paxos_gcm_init();
 	/* Release, so that a CPU that sees the cipher also sees its memory. */
 	smp_store_release(&loaded, cipher);
 	return 0;
@@ -123,6 +122,8 @@ int paxos_cipher_load(void)
 	err = loaded ? 0 : choose_cipher();
 	if (err)
 		paxos_aead_free();
+	else
+		paxos_gcm_load();
 	mutex_unlock(&cipher_mutex);
 	return err;
 }

@@ -10,7 +10,9 @@
 #include "run.h"
 #include "traffic_work.h"
 
-/* Returns the key that is no longer installed, NULL = none. After a failure, the core asks again. */
+/*
+ * Returns the key that is no longer installed, NULL = none. After a failure, the core asks again.
+ */
 static struct paxos_traffic_key *replace_key(struct paxos_group *group, u8 node)
 {
 	struct paxos_event event = { .type = PAXOS_EVENT_TRAFFIC_KEY, .traffic.node = node };

@@ -8,6 +8,7 @@
 
 #include "coalesce.h"
 #include "core/transport/host_queue.h"
+#include "crypto/aes_gcm.h"
 #include "crypto/cipher.h"
 #include "group/group.h"
 #include "group/stats.h"
@@ -41,7 +42,7 @@ static size_t encrypt_message(struct paxos_group *group, const struct paxos_outb
 {
 	const struct paxos_traffic_key *key = paxos_outbox_traffic_key(ob, out);
 
-	if (key)
+	if (key && paxos_gcm_is_fast(key))
 		return paxos_traffic_seal(key, buf, length);
 	return paxos_cipher_seal(paxos_cipher_get(), paxos_keyring_sends(&group->core.keys),
 				 get_random_u64(), buf, length);

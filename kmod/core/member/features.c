@@ -62,9 +62,10 @@ bool paxos_features_refuses(struct paxos_core *core, const struct paxos_header *
 }
 
 /* Called for each HELLO that is accepted. @same_boot: the previous one had the same boot. */
-void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
-			  bool same_boot, struct paxos_outbox *ob)
+void paxos_features_hello(struct paxos_core *core, const struct paxos_header *header,
+			  const struct paxos_msg *msg, bool same_boot, struct paxos_outbox *ob)
 {
+	const u8 from = header->sender;
 	struct paxos_features *f = &paxos_core_peer(core, from)->features;
 
 	if (!same_boot || may_have_restarted(core, msg)) {
@@ -72,7 +73,7 @@ void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_m
 		paxos_core_peer(core, from)->admitted = true;
 		paxos_core_peer(core, from)->path = (struct paxos_path){ .nonce = 0 };
 		paxos_supply_forget(core, from);
-		paxos_traffic_forget(core, from, same_boot);
+		paxos_traffic_forget(core, header, same_boot);
 		paxos_intake_drop_from(&core->intake[from - 1], 0, core->log.pool);
 	}
 	if (!f->nonce || core->now < f->ask_at || !send_features(core, from, f->nonce, ob))

@@ -254,7 +254,7 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		if (reason == PAXOS_REASON_IDENTITY && core->descent.jumps)
 			paxos_bootstrap_send_init(core, paxos_node_bit(from), ob);
 	}
-	paxos_features_hello(core, from, msg, known, ob);
+	paxos_features_hello(core, header, msg, known, ob);
 	if (msg->hello.has_traffic)
 		paxos_traffic_hello(core, header, msg);
 	if (news) {

@@ -32,7 +32,7 @@ static const struct paxos_key *parent_key(const struct paxos_core *core, u8 node
 	if (node != core->config.node)
 		return peer->present && peer->offer.salt ?
 		       accepted_key(&core->keys, peer->offer.key) : NULL;
-	/* A member's features are unknown for a moment after its restart, so an old key may stay. */
+	/* A member's features are unknown just after its restart, so a valid key stays. */
 	if (!core->traffic.left && !paxos_features_members(core, PAXOS_FEATURE_GCM))
 		return NULL;
 	return core->overhead ? paxos_keyring_sends(&core->keys) : NULL;
@@ -91,6 +91,14 @@ static struct paxos_out *single_out(struct paxos_out *hello, u8 node, struct pax
 	return copy;
 }
 
+/* Has either node a key, or does the member still hold one of this node? */
+static bool has_news_for(const struct paxos_core *core, u8 node)
+{
+	const struct paxos_offer *offer = &core->peer[node - 1].offer;
+
+	return core->keys.traffic[core->config.node - 1] || offer->salt || offer->installed;
+}
+
 /*
  * Add the salts to a periodic HELLO, which may be NULL. An answer never has them, because the
  * member that asks may have gone back to a release that would drop it.
@@ -102,28 +110,30 @@ void paxos_traffic_announce(struct paxos_core *core, struct paxos_out *hello,
 
 	for (; nodes; nodes &= nodes - 1) {
 		const u8 node = (u8)(__ffs64(nodes) + 1);
-		struct paxos_out *out = single_out(hello, node, ob);
+		struct paxos_out *out;
 
+		out = has_news_for(core, node) ? single_out(hello, node, ob) : NULL;
 		if (!out)
-			return;
+			continue;
 		out->msg.hello.has_traffic = true;
 		out->msg.hello.salt = current_salt(core, core->config.node);
 		out->msg.hello.installed = current_salt(core, node);
 	}
 }
 
-/* Take the salts from a HELLO that is no replay. */
+/* Take the salts from a HELLO that is no replay. Anyone can forge one with "auth none". */
 void paxos_traffic_hello(struct paxos_core *core, const struct paxos_header *header,
 			 const struct paxos_msg *msg)
 {
 	struct paxos_offer *offer = &paxos_core_peer(core, header->sender)->offer;
 	const u64 own = current_salt(core, core->config.node);
 
-	if (!(core->config.release.features & PAXOS_FEATURE_GCM) ||
+	if (!(core->config.release.features & PAXOS_FEATURE_GCM) || !header->key ||
 	    header->sequence < offer->sequence)
 		return;
 	*offer = (struct paxos_offer){
 		.salt = msg->hello.salt,
+		.installed = msg->hello.installed,
 		.key = header->key,
 		.sequence = header->sequence,
 	};
@@ -134,12 +144,28 @@ void paxos_traffic_hello(struct paxos_core *core, const struct paxos_header *hea
 		core->traffic.readers &= ~paxos_node_bit(header->sender);
 }
 
-/* The member may have restarted, and lost this node's key. In the same boot it may use its own. */
-void paxos_traffic_forget(struct paxos_core *core, u8 node, bool same_boot)
+/*
+ * A HELLO shows that its sender may have lost this node's key, so earlier HELLOs no longer count.
+ * In the same boot, the sender may still use its own key.
+ */
+void paxos_traffic_forget(struct paxos_core *core, const struct paxos_header *header,
+			  bool same_boot)
 {
-	core->traffic.readers &= ~paxos_node_bit(node);
+	struct paxos_offer *offer = &paxos_core_peer(core, header->sender)->offer;
+
+	core->traffic.readers &= ~paxos_node_bit(header->sender);
 	if (!same_boot)
-		paxos_core_peer(core, node)->offer = (struct paxos_offer){ .salt = 0 };
+		*offer = (struct paxos_offer){ .salt = 0 };
+	if (header->key)
+		offer->sequence = max(offer->sequence, header->sequence);
+}
+
+/* The salts of one boot differ even if the random numbers repeat, because they only rise. */
+static u64 next_salt(const struct paxos_core *core, u64 random)
+{
+	const u64 last = core->traffic.salt;
+
+	return (last ? last + 1 + (u32)random : random) ?: 1;
 }
 
 /**
@@ -168,7 +194,7 @@ bool paxos_traffic_plan(const struct paxos_core *core, u8 node, u64 random,
 	memset(key, 0, sizeof(*key));
 	if (!parent)
 		return true;
-	key->origin.salt = is_own ? random ?: 1 : peer->offer.salt;
+	key->origin.salt = is_own ? next_salt(core, random) : peer->offer.salt;
 	key->origin.mark = parent->mark;
 	key->origin.boot = is_own ? core->config.boot : peer->boot;
 	memcpy(key->origin.incarnation, is_own ? core->config.incarnation : peer->incarnation,
@@ -189,6 +215,7 @@ void paxos_traffic_install(struct paxos_core *core, struct paxos_event *ev)
 	if (ev->traffic.node == core->config.node) {
 		core->traffic.left = key ? PAXOS_TRAFFIC_MESSAGES : 0;
 		core->traffic.readers = 0;
+		core->traffic.salt = key ? key->origin.salt : core->traffic.salt;
 	}
 	core->hello_at = min(core->hello_at, core->now + PAXOS_HELLO_SOON_MS);
 }
@@ -202,7 +229,8 @@ void paxos_traffic_spend(struct paxos_core *core, struct paxos_outbox *ob)
 	const struct paxos_traffic_key *key = core->keys.traffic[core->config.node - 1];
 	struct paxos_traffic *traffic = &core->traffic;
 
-	if (traffic->left <= ob->n_out || key->origin.mark != paxos_keyring_sends(&core->keys)->mark) {
+	if (traffic->left <= ob->n_out ||
+	    key->origin.mark != paxos_keyring_sends(&core->keys)->mark) {
 		traffic->left = 0;
 		traffic->due = true;
 		return;

@@ -17,7 +17,8 @@ void paxos_traffic_announce(struct paxos_core *core, struct paxos_out *hello,
 			    struct paxos_outbox *ob);
 void paxos_traffic_hello(struct paxos_core *core, const struct paxos_header *header,
 			 const struct paxos_msg *msg);
-void paxos_traffic_forget(struct paxos_core *core, u8 node, bool same_boot);
+void paxos_traffic_forget(struct paxos_core *core, const struct paxos_header *header,
+			  bool same_boot);
 bool paxos_traffic_plan(const struct paxos_core *core, u8 node, u64 random,
 			struct paxos_traffic_key *key, u8 bytes[PAXOS_KEY_LEN]);
 void paxos_traffic_install(struct paxos_core *core, struct paxos_event *ev);

@@ -78,11 +78,13 @@ struct paxos_features {
 /**
  * struct paxos_offer - the traffic key that a member has announced, see traffic.c
  * @salt: its salt, 0 = none
+ * @installed: salt of this node's key that the member holds, 0 = none
  * @key: id of the group's key from which it is derived
- * @sequence: sequence number of the announcement
+ * @sequence: sequence number of the last HELLO that counts
  */
 struct paxos_offer {
 	u64 salt;
+	u64 installed;
 	u16 key;
 	u64 sequence;
 };

@@ -5,7 +5,8 @@
  * plaintext: two messages share a nonce only if they are equal.
  *
  * XChaCha20-Poly1305 uses one key for the whole group. The nonce of AES-GCM is too short for that,
- * so each sender has a traffic key, see member/traffic.c. Documentation/spec/wire.rst has the proof.
+ * so each sender has a traffic key, see member/traffic.c. Documentation/spec/wire.rst has the
+ * proof.
  */
 
 #include "cipher.h"
@@ -118,7 +119,10 @@ struct gcm_trailer {
 
 static_assert(sizeof(struct gcm_trailer) == PAXOS_WIRE_NONCE, "both ciphers need the same room");
 
-/* The nonce is the low half of the sequence number, which ends the header, and the hash of the message. */
+/*
+ * The nonce is the low half of the sequence number, which ends the header, and the hash of the
+ * message.
+ */
 static void make_gcm_nonce(u8 nonce[PAXOS_GCM_NONCE], const u8 *buf, __be64 hash)
 {
 	const size_t counter = PAXOS_GCM_NONCE - sizeof(hash);
@@ -152,20 +156,12 @@ size_t paxos_traffic_seal(const struct paxos_traffic_key *key, u8 *buf, size_t l
 	return len;
 }
 
-/* A traffic key ends with the group's key from which it was derived. */
-static bool is_accepted(const struct paxos_keyring *ring, u8 accepts, u64 mark)
-{
-	int i;
-
-	for (i = 0; i < PAXOS_KEYS; i++)
-		if (accepts & 1 << i && ring->key[i].mark == mark)
-			return true;
-	return false;
-}
-
-/* A member may still use a key that this node has had before it restarted, and that is no forgery. */
-static enum paxos_reason open_gcm(const struct paxos_keyring *ring, u8 accepts, const u8 **buf,
-				  size_t len)
+/*
+ * A traffic key ends with @parent, the group's key from which it was derived. A member may still
+ * use one that this node has lost in a restart, and that is no forgery.
+ */
+static enum paxos_reason open_gcm(const struct paxos_keyring *ring, const struct paxos_key *parent,
+				  const u8 **buf, size_t len)
 {
 	const u8 sender = ((const struct header_at *)*buf)->w.sender;
 	/* Pairs with paxos_traffic_install(). */
@@ -175,10 +171,9 @@ static enum paxos_reason open_gcm(const struct paxos_keyring *ring, u8 accepts, 
 	const u8 *clear;
 
 	memcpy(&trailer, *buf + len - sizeof(trailer), sizeof(trailer));
-	if (!key || key->origin.salt != be64_to_cpu(trailer.salt))
+	if (!key || key->origin.salt != be64_to_cpu(trailer.salt) ||
+	    key->origin.mark != parent->mark)
 		return PAXOS_REASON_INCARNATION;
-	if (!is_accepted(ring, accepts, key->origin.mark))
-		return PAXOS_REASON_AUTH;
 	make_gcm_nonce(nonce, *buf, trailer.hash);
 	clear = key->decrypt(key, *buf, len, nonce);
 	if (!clear)
@@ -212,12 +207,13 @@ enum paxos_reason paxos_cipher_open(const struct paxos_cipher *cipher,
 
 	if (len < PAXOS_WIRE_FRAME + PAXOS_WIRE_OVERHEAD)
 		return PAXOS_REASON_SHORT;
-	if (((const struct header_at *)*buf)->w.flags & PAXOS_WIRE_HEADER_GCM)
-		return open_gcm(ring, accepts, buf, len);
 	memcpy(nonce, *buf + len - PAXOS_WIRE_NONCE, PAXOS_WIRE_NONCE);
 	for (i = 0; id && i < PAXOS_KEYS; i++) {
 		if (!(accepts & 1 << i) || id != ring->key[i].id)
 			continue;
+		/* Two accepted keys never have the same id, see paxos_rekey_begin(). */
+		if (((const struct header_at *)*buf)->w.flags & PAXOS_WIRE_HEADER_GCM)
+			return open_gcm(ring, &ring->key[i], buf, len);
 		if (!cipher)
 			return PAXOS_REASON_NO_CIPHER;
 		clear = cipher->decrypt(*buf, len, nonce, ring->key[i].cipher);
