@@ -5,8 +5,8 @@
 
 # ROW FIGURE { <= | >= } LIMIT. ROW is a system, or SYSTEM,NODES,BYTES,OUTSTANDING[,CPU], where each
 # part may be ".*". FIGURE is "cost", the instructions per commit, or a jq expression without blanks.
-# Without CPU, a limit holds for both models. It lies a few percent from the measured figure, so
-# that only a regression fails: move it when the code gets faster.
+# Without CPU, a limit holds wherever the row runs. It lies a few percent from the measured figure,
+# so that only a regression fails: move it when the code gets faster.
 limits=(
 	'paxos-volatile,3,64,1		cost <= 37500'
 	'paxos-volatile,3,64,256	cost <= 5950'
@@ -42,11 +42,15 @@ limits=(
 	'level-locks-usual		cost <= 10800'
 	'level-locks-tenfold		cost <= 29000'
 	'level-locks-.*			.memory_each <= 4200'
-	'joined-append			cost <= 122000'
+	'joined-append,.*avx2		cost <= 135000'
+	'joined-append-plaintext(-qemu64)?	cost <= 122000'
+	'joined-append-qemu64		cost <= 175000'
 	'joined-paced			cost <= 218000'
 	'joined-flush			.commits_per_second >= 5600'
-	'joined-long			cost <= 146000'
-	'joined-long,.*avx2		cost <= 125500'
+	'joined-long,.*avx2		cost <= 160000'
+	'joined-long-plaintext,.*avx2	cost <= 107000'
+	'joined-long-plaintext-qemu64	cost <= 127000'
+	'joined-long-qemu64		cost <= 620000'
 	'joined-idle			.idle_instructions_per_second <= 4500000'
 	'joined-idle			.memory_a_node <= 3500000'
 	'joined-idle			.process_memory_a_node <= 1130000'
@@ -88,8 +92,8 @@ limits=(
 	'latency-joined			.scenes.quiet.median <= 290'
 	'latency-joined			.scenes|([.[].p99]|max)/.quiet.p99 <= 1.5'
 	'latency-memory			.scenes.loops.p99/.scenes.quiet.p99 <= 1.5'
-	'secret-latency-encrypt		.scenes.loops.p99 <= 235'
-	'secret-latency-encrypt		.scenes.loops.median <= 162'
+	'secret-latency-encrypt		.scenes.loops.p99 <= 190'
+	'secret-latency-encrypt		.scenes.loops.median <= 146'
 	'latency-burst			.scenes.quiet.worst <= 7200'
 	'latency-cached			.scenes.remedy.p99/.scenes.quiet.p99 <= 1.5'
 	'pause-joined			.pauses_ms|.[length/2|floor] <= 50'
