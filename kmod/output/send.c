@@ -42,8 +42,10 @@ static size_t encrypt_message(struct paxos_group *group, const struct paxos_outb
 {
 	const struct paxos_traffic_key *key = paxos_outbox_traffic_key(ob, out);
 
-	if (key && paxos_gcm_is_fast(key))
+	if (key && paxos_gcm_is_fast(key)) {
+		paxos_stats_add(group->stats, PAXOS_COUNTER_GCM_SENT, hweight64(out->to));
 		return paxos_traffic_seal(key, buf, length);
+	}
 	return paxos_cipher_seal(paxos_cipher_get(), paxos_keyring_sends(&group->core.keys),
 				 get_random_u64(), buf, length);
 }
