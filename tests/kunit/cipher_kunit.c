@@ -231,6 +231,21 @@ static void each_changed_bit_under_a_traffic_key_is_refused(struct kunit *test)
 			PAXOS_REASON_SHORT);
 }
 
+/* A host that was locked out has the old traffic key, and sees the id of the group's new key. */
+static void traffic_key_of_a_replaced_group_key_is_refused(struct kunit *test)
+{
+	static const u8 secret[PAXOS_KEY_LEN] = { 9 };
+	struct bed *bed = new_bed(test);
+	struct cluster_traffic_key *k = add_traffic_key(test, bed);
+
+	paxos_key_make(&bed->ring.key[0], secret);
+	KUNIT_EXPECT_EQ(test, open_bytes(bed, seal_traffic(bed), sizeof(example)),
+			PAXOS_REASON_AUTH);
+	k->key.id = bed->ring.key[0].id;
+	KUNIT_EXPECT_EQ(test, open_bytes(bed, seal_traffic(bed), sizeof(example)),
+			PAXOS_REASON_INCARNATION);
+}
+
 static void each_bit_changes_the_hash_in_the_nonce(struct kunit *test)
 {
 	const size_t type = offsetof(struct paxos_wire_header, type);
@@ -769,6 +784,7 @@ static struct kunit_case cipher_cases[] = {
 	KUNIT_CASE(each_bit_and_the_random_number_change_the_nonce),
 	KUNIT_CASE(traffic_key_and_nonce_match_the_documentation),
 	KUNIT_CASE(each_changed_bit_under_a_traffic_key_is_refused),
+	KUNIT_CASE(traffic_key_of_a_replaced_group_key_is_refused),
 	KUNIT_CASE(each_bit_changes_the_hash_in_the_nonce),
 	KUNIT_CASE(clones_with_equal_generators_share_no_nonce),
 	KUNIT_CASE(hosts_change_one_by_one_and_back),
