@@ -411,6 +411,8 @@ static int write_boot(struct paxos_restore *r, struct paxos_core *core, struct p
 		paxos_journal_done(j, err, core->now, &ev);
 	}
 	j->fresh = true;
+	/* The clock has stood still, so these writes say nothing about the disk's speed. */
+	j->timely = 0;
 	if (err)
 		r->reader.why = "the disk cannot write the journal";
 	return err;

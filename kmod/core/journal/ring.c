@@ -100,11 +100,6 @@ static u64 super_checksum(const struct paxos_journal_super *w)
 	return paxos_digest_bytes(w->id, w, offsetof(struct paxos_journal_super, checksum));
 }
 
-static u32 batch_length_blocks(const struct paxos_journal_batch *w)
-{
-	return DIV_ROUND_UP(paxos_batch_length(w), PAXOS_JOURNAL_BLOCK);
-}
-
 /*
  * Continue @hash with the piece of a batch that begins at the offset @at. Each piece has the length
  * of a short batch, so a scrub needs no long buffer.
@@ -190,7 +185,7 @@ static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_bat
 
 	ring->before = be64_to_cpu(w->checksum);
 	head->number++;
-	head->place += batch_length_blocks(w);
+	head->place += paxos_batch_blocks(w);
 	if (paxos_ring_left(ring, head->place) < PAXOS_JOURNAL_BATCH)
 		head->place += paxos_ring_left(ring, head->place);
 }
@@ -270,6 +265,7 @@ void paxos_ring_rewind(struct paxos_ring *ring, struct paxos_ring_reader *reader
 	reader->boot = 0;
 	/* The batch before the tail is gone, and so is its flag. */
 	reader->long_next = ring->tail.number > 1;
+	memset(&reader->decoy, 0, sizeof(reader->decoy));
 	memset(&reader->gaps, 0, sizeof(reader->gaps));
 }
 
@@ -360,7 +356,7 @@ static u32 batch_blocks(const struct paxos_ring *ring, u64 place,
 			const struct paxos_journal_batch *w)
 {
 	const u32 flags = be32_to_cpu(w->length) & ~PAXOS_JOURNAL_BYTES;
-	const u32 blocks = batch_length_blocks(w);
+	const u32 blocks = paxos_batch_blocks(w);
 
 	if (be64_to_cpu(w->number) < ring->head.number || paxos_batch_length(w) < sizeof(*w) ||
 	    (flags && (flags & ~PAXOS_JOURNAL_LONG_NEXT) != PAXOS_JOURNAL_XXH64) ||
@@ -379,6 +375,13 @@ static bool is_intact(const struct paxos_ring *ring, const u8 *batch,
 	return be64_to_cpu(w->checksum) == batch_checksum(ring, batch, w);
 }
 
+/* One false header in 256 passes header_checksum(), and values may repeat it in each block. */
+static bool is_decoy(const struct paxos_ring_reader *reader, const struct paxos_journal_batch *w)
+{
+	return w->before == reader->decoy.before && w->number == reader->decoy.number &&
+	       w->length == reader->decoy.length;
+}
+
 /* Does an intact batch begin at @place? Returns 1 if so, 0 if not, or the errno of the disk. */
 static int find_batch(const struct paxos_ring *ring, struct paxos_ring_reader *reader, u64 place,
 		      const u8 **batch)
@@ -392,13 +395,17 @@ static int find_batch(const struct paxos_ring *ring, struct paxos_ring_reader *r
 		return err;
 	memcpy(&w, *batch, sizeof(w));
 	blocks = batch_blocks(ring, place, &w);
-	if (!blocks)
+	if (!blocks || is_decoy(reader, &w))
 		return 0;
 	err = load_blocks(ring, reader, place, blocks, batch);
 	if (err)
 		return err;
 	/* A bad disk may return another header when the block is read again. */
-	return !memcmp(&w, *batch, sizeof(w)) && is_intact(ring, *batch, &w);
+	if (!memcmp(&w, *batch, sizeof(w)) && is_intact(ring, *batch, &w))
+		return 1;
+	if (blocks > PAXOS_JOURNAL_BATCH)
+		reader->decoy = w;
+	return 0;
 }
 
 /* Do the bytes from @at to @end consist of whole slots? */
@@ -675,7 +682,7 @@ static bool verify_piece(struct paxos_ring *ring, struct paxos_ring_part *part, 
 			 u32 n)
 {
 	const struct paxos_journal_batch *w = &part->header;
-	const u32 left = batch_length_blocks(w) - part->blocks;
+	const u32 left = paxos_batch_blocks(w) - part->blocks;
 
 	if (n < min_t(u32, left, PAXOS_JOURNAL_BATCH))
 		return false;

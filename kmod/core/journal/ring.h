@@ -117,6 +117,7 @@ struct paxos_ring_part {
  * @unreadable: number of short reads in the ring that have failed
  * @boot: boot counter in the last batch that was read
  * @long_next: the batch at the head may be long
+ * @decoy: the last header of a long batch whose checksum was wrong
  * @gaps: the batches that were skipped
  * @supers: number of valid superblocks
  * @version: after a failure: version of the journal's format if that is not known here, or else 0
@@ -131,6 +132,7 @@ struct paxos_ring_reader {
 	u32 unreadable;
 	u32 boot;
 	bool long_next;
+	struct paxos_journal_batch decoy;
 	struct paxos_ring_gaps gaps;
 	u32 supers;
 	u32 version;
@@ -140,6 +142,11 @@ struct paxos_ring_reader {
 static inline u32 paxos_batch_length(const struct paxos_journal_batch *w)
 {
 	return be32_to_cpu(w->length) & PAXOS_JOURNAL_BYTES;
+}
+
+static inline u32 paxos_batch_blocks(const struct paxos_journal_batch *w)
+{
+	return DIV_ROUND_UP(paxos_batch_length(w), PAXOS_JOURNAL_BLOCK);
 }
 
 /* Get the offset of the batch's &struct paxos_journal_node. */

@@ -61,9 +61,11 @@ enum paxos_scrub_step paxos_scrub_next(struct paxos_scrub_pass *pass,
 		ring->head = written->tail;
 		pass->part.blocks = 0;
 	}
-	/* A damaged header may claim blocks beyond the head. The checksum then fails. */
+	/* Stop at the end of a long batch, or a bad block after it would count against it. */
+	if (pass->part.blocks)
+		return plan_read(pass, ring->head.place + paxos_batch_blocks(&pass->part.header));
 	if (ring->head.number < pass->end)
-		return plan_read(pass, pass->part.blocks ? U64_MAX : written->head.place);
+		return plan_read(pass, written->head.place);
 	/* The blocks that were written during the pass are not free. The next pass checks them. */
 	ring->head.place = max(ring->head.place, written->head.place);
 	pass->near = written->head.place + PAXOS_END_BLOCKS;
