@@ -155,6 +155,9 @@ static void strike(struct sim *sim, struct sim_disk *d, struct rng *rng)
 		 (unsigned long long)n, d->node->id, (unsigned long long)block, text[way],
 		 sim->ticks);
 	d->rot.overrule = 0;
+	for (i = 0; i < RECENT; i++)
+		if (covers(d->recent[i], block))
+			disk_count(d, d->recent[i], FATE_DAMAGED);
 	for (i = 0; i < n; i++)
 		rot_block(d, block + i, way, rng);
 }
