@@ -321,7 +321,8 @@ size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsi
 	w.type = (uint8_t)(1 + (w.type - 1u) % (__PAXOS_WIRE_MAX - 1));
 	w.length = htobe16((uint16_t)size);
 	w.sender = (uint8_t)(1 + (w.sender - 1u) % PAXOS_NODE_MAX);
-	w.flags &= PAXOS_WIRE_HEADER_UNIVERSAL | PAXOS_WIRE_HEADER_ENCRYPTED | PAXOS_WIRE_HEADER_GCM;
+	w.flags &= PAXOS_WIRE_HEADER_UNIVERSAL | PAXOS_WIRE_HEADER_ENCRYPTED |
+		   PAXOS_WIRE_HEADER_GCM;
 	if (!w.flags && size + PAXOS_WIRE_OVERHEAD <= max_size && fuzz_random(&random) % 16 == 0) {
 		memset(data + size, 0, PAXOS_WIRE_OVERHEAD);
 		size += PAXOS_WIRE_OVERHEAD;

@@ -1096,7 +1096,8 @@ static const struct wrong_field wrong_fields[] = {
 	{ "HELLO that names an invalid ballot", PAXOS_WIRE_HELLO, B(hello, highest), U64_MAX,
 	  PAXOS_REASON_FIELD },
 	{ "HELLO with an unknown flag", PAXOS_WIRE_HELLO, B(hello, flags), 32, PAXOS_REASON_FIELD },
-	{ "HELLO that lacks its salts", PAXOS_WIRE_HELLO, B(hello, flags), 16, PAXOS_REASON_LENGTH },
+	{ "HELLO that lacks its salts", PAXOS_WIRE_HELLO, B(hello, flags), 16,
+	  PAXOS_REASON_LENGTH },
 	{ "HELLO with an unknown flag in the options", PAXOS_WIRE_HELLO,
 	  BYTE(offsetof(struct paxos_wire_options, flags)), 2, PAXOS_REASON_FIELD },
 
