@@ -187,7 +187,7 @@ static void tear(struct sim_disk *d)
 /* The journal has the long buffer only while it wants it, and if there is memory. */
 static void choose_buffer(struct sim_disk *d)
 {
-	const bool wanted = paxos_journal_wants_long(&d->journal);
+	const bool wanted = paxos_journal_wants_long(&d->journal) && !d->sim->plan.unfair;
 	struct rng rng;
 
 	if (wanted != d->journal.has_long_buf && !(wanted && disk_strikes(d, KNOB_deny, &rng)))

@@ -639,7 +639,9 @@ void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxo
 	ev->durable.ms = (u32)min_t(u64, now - j->at, U32_MAX);
 	measure_disk(j, bytes, ev->durable.ms);
 	ev->durable.bytes = bytes;
-	ev->durable.longest = longest_batch(j) * PAXOS_JOURNAL_BLOCK;
+	if (j->bulk_left)
+		ev->durable.longest = j->has_long_buf ? longest_batch(j) * PAXOS_JOURNAL_BLOCK :
+							PAXOS_BATCH_BYTES;
 	j->at = now;
 	if (j->supers) {
 		j->supers--;
