@@ -2,7 +2,8 @@
 /*
  * The window for the pieces of long entries. The log keeps the order of its values, so a short
  * entry waits behind each piece in flight. While short entries are written, on any host, the window
- * holds only as many pieces as the log takes in twice the time of one.
+ * holds only as many pieces as the log takes in twice the time of one, or as the journal's long
+ * batches need.
  */
 #include "server.h"
 
@@ -31,11 +32,12 @@ void window_begin_entry(void)
 		window.size = WINDOW_MIN;
 }
 
-bool window_is_open(void)
+bool window_is_open(size_t least)
 {
 	const bool shared = server.now < window.shared_until;
+	const size_t size = shared ? MAX(window.size, least) : WINDOW_MAX;
 
-	return window.sent - window.done < (shared ? window.size : WINDOW_MAX);
+	return window.sent - window.done < MIN(size, WINDOW_MAX);
 }
 
 void window_note_sent(void)

@@ -2,7 +2,8 @@
 /*
  * How many bytes a queue of commands may have in the log's handle. The handle keeps the order of
  * its values, so any short command waits for all of them. The budget is what keeps the group busy:
- * BUDGET_LEAST for the disks, and for the links what the log takes in two round trips.
+ * BUDGET_LEAST and the node's extra for the disks, and for the links what the log takes in two
+ * round trips.
  */
 #ifndef KV_BUDGET_H
 #define KV_BUDGET_H
@@ -20,7 +21,8 @@ struct budget {
 	uint64_t timed_at;
 };
 
-bool budget_is_open(const struct budget *b);
+/* @extra is what long journal batches add to the node's own budget. */
+bool budget_is_open(const struct budget *b, size_t extra);
 void budget_note_sent(struct budget *b, size_t bytes);
 /* The queue has sent all that it can for now. */
 void budget_end_burst(struct budget *b, uint64_t now);
