@@ -127,6 +127,14 @@ bulk-puts_run() {
 	bulk_row bulk-puts kv "${bulk_put_scenes[@]}"
 }
 
+bulk-append-plaintext_run() {
+	bulk_row bulk-append-plaintext app "${bulk_append_scenes[0]}"
+}
+
+bulk-puts-plaintext_run() {
+	bulk_row bulk-puts-plaintext kv "${bulk_put_scenes[0]}"
+}
+
 # The other scenes would take etcd many minutes.
 bulk-puts-etcd_run() {
 	bulk_row bulk-puts-etcd etcd "${bulk_put_scenes[0]}"
