@@ -170,12 +170,16 @@ limits=(
 	'mixed-scrub			.scrubbing >= 0.8'
 
 	# A short write passes a bulk writer, which keeps its rate.
-	'bulk-append			[.scenes[].median]|max <= 100000'
-	'bulk-append			[.scenes[].p99]|max <= 140000'
+	'bulk-append(-plaintext)?	[.scenes[].median]|max <= 100000'
+	'bulk-append(-plaintext)?	[.scenes[].p99]|max <= 160000'
 	'bulk-append			[.scenes[].bulk_rate]|min >= 6800000'
+	'bulk-append(-plaintext)?	.scenes.leader.bulk_rate >= 17500000'
 	'bulk-puts			[.scenes[].median]|max <= 120000'
-	'bulk-puts			[.scenes[].p99]|max <= 280000'
+	'bulk-puts(-plaintext)?		[.scenes[].p99]|max <= 280000'
 	'bulk-puts			[.scenes[].bulk_rate]|min >= 6000000'
+	'bulk-puts-plaintext		.scenes.leader.median <= 110000'
+	'bulk-puts-plaintext		.scenes.leader.bulk_rate >= 11000000'
+	'bulk-puts/bulk-puts-etcd	.scenes.leader.bulk_rate >= 1'
 	'bulk-puts/bulk-puts-etcd	.scenes.leader.median <= 0.2'
 
 	# The replay of long values misses the log's rate, so its limit only guards against a

@@ -377,6 +377,16 @@ static void parked_values_wait_until_a_slow_disk_writes_again(struct kunit *test
 	end_stall(c, FIT + 5);
 }
 
+static void pause_is_longer_between_long_batches(struct kunit *test)
+{
+	struct paxos_core *core = &cluster_voter(test, 1, 3)->core;
+
+	core->write_ms = 100;
+	core->submissions.admission.disk.extra = 1;
+	paxos_admission_pause(core);
+	KUNIT_EXPECT_EQ(test, core->submissions.admission.resumes_at, core->now + 9);
+}
+
 static void no_sample_begins_in_a_pause(struct kunit *test)
 {
 	struct cluster *c = new_stalled_group(test, 2);
@@ -596,13 +606,21 @@ static void budget_stays_without_long_batches_or_long_values(struct kunit *test)
 	}
 }
 
-static void budget_stays_near_two_batches_and_a_quarter_of_the_log(struct kunit *test)
+static void budget_stays_near_two_batches_and_leaves_room_in_the_log(struct kunit *test)
 {
 	struct load load = { .flush_us = 20000, .longest = 2 * BATCH };
+	struct paxos_core *core;
 
 	KUNIT_EXPECT_LT(test, run_load(new_writer(test, 64 << 20), &load, 50), 2 * load.longest);
 	load.longest = LONGEST;
-	KUNIT_EXPECT_LT(test, run_load(new_writer(test, 4 << 20), &load, 50), (1 << 20) * 9 / 8);
+	core = new_writer(test, 16 << 20);
+	KUNIT_EXPECT_GT(test, run_load(core, &load, 50), 1 << 20);
+	KUNIT_EXPECT_LT(test, paxos_admission_budget(core), (1 << 20) * 9 / 8);
+	core->log.pool->used += 15 << 20;
+	KUNIT_EXPECT_LT(test, run_load(core, &load, 20), PAXOS_ADMISSION_BASE * 7 / 8);
+	KUNIT_EXPECT_GT(test, paxos_admission_budget(core), PAXOS_ADMISSION_BASE * 3 / 4);
+	core->log.pool->used -= 15 << 20;
+	KUNIT_EXPECT_EQ(test, paxos_admission_extra(core), 0);
 }
 
 /* A quorum decides the base in 13 ms, while this node's disk needs 80 ms for a write. */
@@ -639,6 +657,7 @@ static void end_of_a_bulk_load_takes_the_extra_back(struct kunit *test)
 	struct cluster *c = new_stalled_group(test, 2);
 	struct paxos_core *core = cluster_core(c, 2);
 
+	paxos_pool_set_limit(core->log.pool, 64 << 20);
 	core->awaited = core->durable + 1;
 	KUNIT_EXPECT_GT(test, run_load(core, &load, 20), PAXOS_ADMISSION_BASE * 3 / 2);
 	core->awaited = core->durable;
@@ -700,6 +719,7 @@ static struct kunit_case admission_cases[] = {
 	KUNIT_CASE(restarted_owner_takes_over_its_values_in_flight),
 	KUNIT_CASE(refused_request_takes_over_no_value),
 	KUNIT_CASE(parked_values_wait_until_a_slow_disk_writes_again),
+	KUNIT_CASE(pause_is_longer_between_long_batches),
 	KUNIT_CASE(no_sample_begins_in_a_pause),
 	KUNIT_CASE(parked_values_do_not_wait_for_a_fast_disk),
 	KUNIT_CASE(parked_value_that_is_decided_ends),
@@ -710,7 +730,7 @@ static struct kunit_case admission_cases[] = {
 	KUNIT_CASE(budget_follows_what_the_whole_group_has_in_flight),
 	KUNIT_CASE(budget_rises_slowly_until_the_disk_transfers_half_of_the_time),
 	KUNIT_CASE(budget_stays_without_long_batches_or_long_values),
-	KUNIT_CASE(budget_stays_near_two_batches_and_a_quarter_of_the_log),
+	KUNIT_CASE(budget_stays_near_two_batches_and_leaves_room_in_the_log),
 	KUNIT_CASE(slow_own_disk_does_not_raise_the_budget_for_a_fast_quorum),
 	KUNIT_CASE(stalled_short_write_does_not_raise_the_budget),
 	KUNIT_CASE(end_of_a_bulk_load_takes_the_extra_back),

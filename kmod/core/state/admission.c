@@ -24,13 +24,25 @@
  */
 #define CYCLE_QUARTERS	13
 
+/*
+ * A full log stops all programs, so its free room must last for the dozens of writes of a trim. The
+ * disks get at most 1/ROOM_PART of it, but at least LEAST_SIXTEENTHS of the base. With what the
+ * budgets exceed their target, that is the load which short batches carry.
+ */
+#define ROOM_PART		16
+#define LEAST_SIXTEENTHS	13
+
 /* One sample may be an outlier, so it changes the bytes for the disks by at most these parts. */
 #define RISE_PART	8
 #define FALL_PART	4
 
-/* A pause lasts this part of the journal's last write, and at most PAUSE_MAX_MS. */
+/*
+ * A pause lasts this part of the journal's last write, and at most PAUSE_MAX_MS. A long batch takes
+ * longer to fill and to hash, so its pause is LONG_PAUSES times as long.
+ */
 #define PAUSE_PART	12
 #define PAUSE_MAX_MS	3U
+#define LONG_PAUSES	3
 
 static void mark_run(struct paxos_submission *first, struct paxos_submission *last)
 {
@@ -135,7 +147,7 @@ void paxos_admission_pause(struct paxos_core *core)
 	struct paxos_admission *a = &core->submissions.admission;
 
 	if (ms && !a->resumes_at)
-		a->resumes_at = core->now + ms;
+		a->resumes_at = core->now + (a->disk.extra ? LONG_PAUSES * ms : ms);
 }
 
 /* Measure what the group decides until @s is decided, which has just been admitted. */
@@ -160,7 +172,7 @@ static void end_bulk_load(struct paxos_core *core)
 	memset(&a->disk, 0, sizeof(a->disk));
 }
 
-/* A write has ended under a bulk load, or has ended that load. Call this before the core notes @d. */
+/* A write has ended under a bulk load, or ends that load. The core has not noted @d yet. */
 void paxos_admission_measure_disk(struct paxos_core *core, const struct paxos_durable *d)
 {
 	struct paxos_admission_disk *disk = &core->submissions.admission.disk;
@@ -203,25 +215,25 @@ static u32 short_batch_us(const struct paxos_admission_disk *disk)
 				      high->bytes - low->bytes);
 }
 
-/* Get the bytes beyond the base that keep the disks busy, after a sample that took @us. */
-static u32 extra_for_disks(const struct paxos_core *core, u64 us)
+/* Get the bytes in flight that keep the disks busy, after a sample that took @us. */
+static u32 bytes_for_disks(const struct paxos_core *core, u64 us)
 {
 	const struct paxos_admission *a = &core->submissions.admission;
 	const struct paxos_admission_disk *disk = &a->disk;
 	const u64 base = paxos_admission_base(core), bulk = min_t(u64, a->sample.bulk, U32_MAX);
-	const u64 old = base + disk->extra;
+	const u64 old = base + disk->extra, limit = core->log.pool->limit;
 	u64 bytes;
 
 	if (disk->longest <= SHORT_BATCH)
-		return 0;
+		return (u32)base;
 	/* If the quorum's disks are faster than this node's, they need less time, too. */
 	us = max_t(u64, us, disk->last[0].us + disk->last[1].us);
 	bytes = div64_u64(bulk * short_batch_us(disk) * CYCLE_QUARTERS, 4 * us);
 	bytes = min(max(bytes, old - old / FALL_PART), old + old / RISE_PART);
-	/* More than two batches would only wait, and the log needs room between two trims. */
-	bytes = min(bytes, div_u64(base * disk->longest, SHORT_BATCH));
-	bytes = min_t(u64, bytes, core->log.pool->limit / 4);
-	return (u32)(max(bytes, base) - base);
+	/* More than two batches would only wait. */
+	bytes = min(max(bytes, base), div_u64(base * disk->longest, SHORT_BATCH));
+	bytes = min(bytes, (limit - min(paxos_log_used(&core->log), limit)) / ROOM_PART);
+	return (u32)max(bytes, base * LEAST_SIXTEENTHS / 16);
 }
 
 /**
@@ -241,9 +253,8 @@ void paxos_admission_adapt(struct paxos_core *core, u32 network_us)
 	const u64 us = div_u64(core->now_ns - a->sample.begun_ns, 1000) + 1;
 	const u32 decided = (u32)min_t(u64, a->sample.decided, U32_MAX);
 	const u64 product = div64_u64((u64)decided * network_us, us);
-	const u32 extra = extra_for_disks(core, us);
-	const u64 target = min(paxos_admission_base(core) + extra + product,
-			       2ULL * core->log.window_bytes);
+	const u32 for_disks = bytes_for_disks(core, us);
+	const u64 target = min(for_disks + product, 2ULL * core->log.window_bytes);
 	const u64 old = paxos_admission_budget(core), increase = target / INCREASE;
 	u64 budget;
 
@@ -254,6 +265,6 @@ void paxos_admission_adapt(struct paxos_core *core, u32 network_us)
 		budget = max(div_u64(a->sample.admitted * target, decided) + increase, old);
 	budget = min_t(u64, budget, core->log.window_bytes);
 	a->budget = max_t(u32, (u32)budget, paxos_admission_least_budget(core));
-	a->disk.extra = extra;
+	a->disk.extra = for_disks - min(for_disks, paxos_admission_base(core));
 	a->sample.ended = false;
 }

@@ -15,6 +15,7 @@
 #define VALUE_MAX	(PAXOS_VALUE_MAX - sizeof(TOPIC))
 #define PIECE_MAX	(VALUE_MAX - VALUE_HEAD - PIECE_HEAD)
 #define FLYING_BYTES	(1536 * KIB)	/* a queue waits at this plus the node's extra */
+#define EXTRA_MAX	(512 * KIB)	/* more only makes the waits for the store's commits longer */
 #define ASK_EVERY	(SECOND / 100)	/* for the node's budget, under a bulk load */
 
 struct command {
@@ -70,7 +71,7 @@ static struct queue queues[QUEUES] = {
 };
 
 /* The bytes that long journal batches add to the node's budget, and so to each limit here. */
-static uint32_t node_extra;
+static size_t node_extra;
 
 /* U1: "apply" decides by the caller. A value of format 1 has none. */
 static Kv__Caller *caller_for(struct call *call, Kv__Caller *caller)
@@ -450,13 +451,12 @@ static bool queue_submit(struct queue *q)
 static void ask_for_budget(void)
 {
 	static uint64_t asked_at;
-	uint32_t bytes;
+	uint32_t bytes, extra;
 
 	if (server.now - asked_at < ASK_EVERY)
 		return;
 	asked_at = server.now;
-	if (paxosnl_log_budget(server.log, &bytes, &node_extra))
-		node_extra = 0;
+	node_extra = paxosnl_log_budget(server.log, &bytes, &extra) ? 0 : MIN(extra, EXTRA_MAX);
 }
 
 bool commands_submit(void)
