@@ -22,7 +22,7 @@
  * A value waits for one write and is in the next. With long batches, these two writes may take as
  * long as CYCLE_QUARTERS / 4 short batches would. The disk then transfers for half of its time.
  */
-#define CYCLE_QUARTERS	13
+#define CYCLE_QUARTERS	14
 
 /*
  * A full log stops all programs, so its free room must last for the dozens of writes of a trim. The
@@ -255,7 +255,10 @@ void paxos_admission_adapt(struct paxos_core *core, u32 network_us)
 	const u64 product = div64_u64((u64)decided * network_us, us);
 	const u32 for_disks = bytes_for_disks(core, us);
 	const u64 target = min(for_disks + product, 2ULL * core->log.window_bytes);
-	const u64 old = paxos_admission_budget(core), increase = target / INCREASE;
+	/* The group exceeds its target by each writer's increase, too much for a crowded log. */
+	const bool is_crowded = for_disks < paxos_admission_base(core);
+	const u64 increase = is_crowded ? target / (2 * INCREASE) : target / INCREASE;
+	const u64 old = paxos_admission_budget(core);
 	u64 budget;
 
 	/* A stall must not halve the budget more than once, and a light load must not lower it. */
