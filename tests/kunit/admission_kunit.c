@@ -585,7 +585,7 @@ static void budget_rises_slowly_until_the_disk_transfers_half_of_the_time(struct
 
 	KUNIT_EXPECT_LT(test, run_load(core, &load, 1), PAXOS_ADMISSION_BASE * 5 / 4);
 	KUNIT_EXPECT_GT(test, run_load(core, &load, 20), 2000000);
-	KUNIT_EXPECT_LT(test, run_load(core, &load, 100), 2800000);
+	KUNIT_EXPECT_LT(test, run_load(core, &load, 100), 2500000);
 	KUNIT_EXPECT_GT(test, paxos_admission_extra(core), 2000000 - PAXOS_ADMISSION_BASE);
 }
 
@@ -648,7 +648,7 @@ static void stalled_short_write_does_not_raise_the_budget(struct kunit *test)
 
 	run_load(core, &load, 20);
 	write_batch(core, &stall, 0);
-	KUNIT_EXPECT_LT(test, run_load(core, &load, 50), 2800000);
+	KUNIT_EXPECT_LT(test, run_load(core, &load, 50), 2500000);
 }
 
 static void end_of_a_bulk_load_takes_the_extra_back(struct kunit *test)

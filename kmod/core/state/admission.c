@@ -22,7 +22,7 @@
  * A value waits for one write and is in the next. With long batches, these two writes may take as
  * long as CYCLE_QUARTERS / 4 short batches would. The disk then transfers for half of its time.
  */
-#define CYCLE_QUARTERS	14
+#define CYCLE_QUARTERS	13
 
 /*
  * A full log stops all programs, so its free room must last for the dozens of writes of a trim. The

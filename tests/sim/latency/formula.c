@@ -11,7 +11,7 @@
  * Bulk writers add one term to the median, and twice that term to the p99, however many they are:
  *
  *	backlog = max(the time in which the group decides 640 KiB, cycle) + 2 round trips
- *	cycle   = 3.5 writes of 256 KiB at a bulk writer's host, or 0 for values of up to 1 KiB
+ *	cycle   = 3.25 writes of 256 KiB at a bulk writer's host, or 0 for values of up to 1 KiB
  *
  * An event adds a pause, in which no request may end:
  *
@@ -35,7 +35,7 @@
 #define TIMEOUT		51250	/* us for which a leader may be silent */
 #define FIRST_WINDOW	4	/* datagrams with which a flow begins, at least */
 #define BACKLOG		655360	/* bytes of bulk writers for which a request may wait */
-#define CYCLE		3.5	/* writes of a short batch, which two long ones may take together */
+#define CYCLE		3.25	/* writes of a short batch, which two long ones may take together */
 #define SHORT_BATCH	262144	/* bytes */
 #define LEAST_LENGTH	512	/* a shorter value of a bulk writer counts as so many bytes */
 #define FILL_ROUNDS	8	/* in which no-ops fill the window before a change takes effect */
