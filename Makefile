@@ -268,7 +268,7 @@ machines:
 #: make powercut  run a group with journals on virtual machines under load, and cut the power
 #:                of some of them COUNT=3 times; then pause machines while they hold a lock;
 #:                T=lossy only cuts the power among five, T=three among three, T=long among three
-#:                with long values; T=pause only pauses
+#:                during long batches; T=pause only pauses
 .PHONY: powercut
 powercut:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut $(T))
