@@ -552,7 +552,9 @@ static struct paxos_core *new_writer(struct kunit *test, u64 log_size)
 static void write_batch(struct paxos_core *core, const struct load *load, u32 bytes)
 {
 	const u32 us = load->flush_us + bytes / 50;
-	const struct paxos_durable d = { .ms = us / 1000, .bytes = bytes, .longest = load->longest };
+	const struct paxos_durable d = {
+		.ms = us / 1000, .bytes = bytes, .longest = load->longest,
+	};
 
 	core->now_ns += 1000ULL * us;
 	paxos_admission_measure_disk(core, &d);
@@ -613,7 +615,8 @@ static void budget_stays_near_two_batches_and_leaves_room_in_the_log(struct kuni
 
 	KUNIT_EXPECT_LT(test, run_load(new_writer(test, 64 << 20), &load, 50), 2 * load.longest);
 	load.longest = LONGEST;
-	core = new_writer(test, 16 << 20);
+	KUNIT_EXPECT_LT(test, run_load(new_writer(test, 16 << 20), &load, 50), 9 << 16);
+	core = new_writer(test, 24 << 20);
 	KUNIT_EXPECT_GT(test, run_load(core, &load, 50), 1 << 20);
 	KUNIT_EXPECT_LT(test, paxos_admission_budget(core), (1 << 20) * 9 / 8);
 	core->log.pool->used += 15 << 20;
@@ -634,10 +637,30 @@ static void slow_own_disk_does_not_raise_the_budget_for_a_fast_quorum(struct kun
 	write_batch(core, &own, 2000000);
 	write_batch(core, &own, 2000000);
 	core->submissions.admission.sample = (struct paxos_admission_sample){
-		.begun_ns = core->now_ns - 13000000, .decided = base, .bulk = base, .admitted = base,
+		.begun_ns = core->now_ns - 13000000,
+		.decided = base, .bulk = base, .admitted = base,
 	};
 	paxos_admission_adapt(core, 0);
 	KUNIT_EXPECT_EQ(test, paxos_admission_extra(core), 0);
+}
+
+static void budget_falls_when_a_bulk_load_tapers_off(struct kunit *test)
+{
+	const struct load load = { .flush_us = 20000, .longest = LONGEST };
+	struct paxos_core *core = new_writer(test, 64 << 20);
+	const u32 light = 100000;
+	int i;
+
+	KUNIT_ASSERT_GT(test, run_load(core, &load, 30), 2000000);
+	for (i = 0; i < 20; i++) {
+		write_batch(core, &load, light);
+		core->submissions.admission.sample = (struct paxos_admission_sample){
+			.begun_ns = core->now_ns - 44000000,
+			.decided = light, .bulk = light, .admitted = light,
+		};
+		paxos_admission_adapt(core, 0);
+	}
+	KUNIT_EXPECT_LT(test, paxos_admission_budget(core), PAXOS_ADMISSION_BASE * 3 / 2);
 }
 
 static void stalled_short_write_does_not_raise_the_budget(struct kunit *test)
@@ -732,6 +755,7 @@ static struct kunit_case admission_cases[] = {
 	KUNIT_CASE(budget_stays_without_long_batches_or_long_values),
 	KUNIT_CASE(budget_stays_near_two_batches_and_leaves_room_in_the_log),
 	KUNIT_CASE(slow_own_disk_does_not_raise_the_budget_for_a_fast_quorum),
+	KUNIT_CASE(budget_falls_when_a_bulk_load_tapers_off),
 	KUNIT_CASE(stalled_short_write_does_not_raise_the_budget),
 	KUNIT_CASE(end_of_a_bulk_load_takes_the_extra_back),
 	KUNIT_CASE(only_long_values_count_as_bulk),

@@ -983,7 +983,7 @@ enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_inf
  * @extra: set to the part of it that long journal batches have added, 0 without a bulk load
  *
  * More bytes in flight gain no throughput, and only delay the handle's later values. No event tells
- * of a change, so ask again after some milliseconds.
+ * of a change, so ask again after some milliseconds. The program needs the right to read the log.
  *
  * Return: as paxosnl_log_info(); a module of release 0.8 fails the call with ENOTTY.
  */

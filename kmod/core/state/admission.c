@@ -26,9 +26,10 @@
 
 /*
  * A full log stops all programs, so its free room must last for the dozens of writes of a trim. The
- * disks get at most 1/ROOM_PART of it, but at least LEAST_SIXTEENTHS of the base. With what the
- * budgets exceed their target, that is the load which short batches carry.
+ * disks get at most 1/ROOM_PART of the room above TRIM_ROOM, but at least LEAST_SIXTEENTHS of the
+ * base. With what the budgets exceed their target, that is the load which short batches carry.
  */
+#define TRIM_ROOM		(8U << 20)
 #define ROOM_PART		16
 #define LEAST_SIXTEENTHS	13
 
@@ -222,6 +223,7 @@ static u32 bytes_for_disks(const struct paxos_core *core, u64 us)
 	const struct paxos_admission_disk *disk = &a->disk;
 	const u64 base = paxos_admission_base(core), bulk = min_t(u64, a->sample.bulk, U32_MAX);
 	const u64 old = base + disk->extra, limit = core->log.pool->limit;
+	const u64 taken = paxos_log_used(&core->log) + TRIM_ROOM;
 	u64 bytes;
 
 	if (disk->longest <= SHORT_BATCH)
@@ -232,7 +234,7 @@ static u32 bytes_for_disks(const struct paxos_core *core, u64 us)
 	bytes = min(max(bytes, old - old / FALL_PART), old + old / RISE_PART);
 	/* More than two batches would only wait. */
 	bytes = min(max(bytes, base), div_u64(base * disk->longest, SHORT_BATCH));
-	bytes = min(bytes, (limit - min(paxos_log_used(&core->log), limit)) / ROOM_PART);
+	bytes = min(bytes, (limit - min(taken, limit)) / ROOM_PART);
 	return (u32)max(bytes, base * LEAST_SIXTEENTHS / 16);
 }
 
@@ -258,16 +260,21 @@ void paxos_admission_adapt(struct paxos_core *core, u32 network_us)
 	/* The group exceeds its target by each writer's increase, too much for a crowded log. */
 	const bool is_crowded = for_disks < paxos_admission_base(core);
 	const u64 increase = is_crowded ? target / (2 * INCREASE) : target / INCREASE;
+	const u32 extra = for_disks - min(for_disks, paxos_admission_base(core));
+	const u32 unneeded = paxos_admission_extra(core) - min(paxos_admission_extra(core), extra);
 	const u64 old = paxos_admission_budget(core);
 	u64 budget;
 
-	/* A stall must not halve the budget more than once, and a light load must not lower it. */
+	/*
+	 * A stall must not halve the budget more than once. A light load lowers it only by what
+	 * long batches no longer need.
+	 */
 	if (decided > target)
 		budget = max(div_u64(old * target, decided), old / 2) + increase;
 	else
-		budget = max(div_u64(a->sample.admitted * target, decided) + increase, old);
+		budget = max(div_u64(a->sample.admitted * target, decided) + increase, old - unneeded);
 	budget = min_t(u64, budget, core->log.window_bytes);
 	a->budget = max_t(u32, (u32)budget, paxos_admission_least_budget(core));
-	a->disk.extra = for_disks - min(for_disks, paxos_admission_base(core));
+	a->disk.extra = extra;
 	a->sample.ended = false;
 }

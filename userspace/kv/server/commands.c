@@ -15,7 +15,7 @@
 #define VALUE_MAX	(PAXOS_VALUE_MAX - sizeof(TOPIC))
 #define PIECE_MAX	(VALUE_MAX - VALUE_HEAD - PIECE_HEAD)
 #define FLYING_BYTES	(1536 * KIB)	/* a queue waits at this plus the node's extra */
-#define EXTRA_MAX	(512 * KIB)	/* more only makes the waits for the store's commits longer */
+#define EXTRA_MAX	(512 * KIB)	/* more only lengthens the store's commits */
 #define ASK_EVERY	(SECOND / 100)	/* for the node's budget, under a bulk load */
 
 struct command {

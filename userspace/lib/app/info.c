@@ -123,8 +123,12 @@ enum paxosnl_status paxosnl_log_budget(struct paxosnl_log *log, uint32_t *bytes,
 	struct paxos_channel_budget budget;
 	enum paxosnl_status status;
 
-	status = log_may_use(log) ? : info_may_ask(log) ? :
-		 info_return(log, watch_budget(log->nl, log->group, &budget));
+	status = log_may_use(log);
+	if (status)
+		return status;
+	if (!log->follows)
+		log_subscribe(log);
+	status = info_may_ask(log) ? : info_return(log, watch_budget(log->nl, log->group, &budget));
 	if (status)
 		return status;
 	*bytes = budget.bytes;
