@@ -73,16 +73,6 @@ struct paxos_reading {
 static LIST_HEAD(stores);
 static DEFINE_MUTEX(stores_mutex);
 
-static unsigned int max_journal_format = PAXOS_JOURNAL_VERSION;
-module_param(max_journal_format, uint, 0644);
-MODULE_PARM_DESC(max_journal_format, "1 keeps journals readable for release 0.8 (default: 2)");
-
-/* Without the consent of this host, no journal of the group changes its format. */
-bool paxos_store_allows_format_2(void)
-{
-	return READ_ONCE(max_journal_format) >= 2;
-}
-
 static struct journal_store *store_of(const struct paxos_group *group)
 {
 	return container_of(group->journal, struct journal_store, journal);

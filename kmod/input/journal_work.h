@@ -8,7 +8,6 @@
 struct netlink_ext_ack;
 struct paxos_group;
 
-bool paxos_store_allows_format_2(void);
 int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 		     struct netlink_ext_ack *extack);
 void paxos_store_close(struct paxos_group *group);

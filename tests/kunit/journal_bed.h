@@ -7,6 +7,7 @@
 #include "core/journal/restore.h"
 
 #define BLOCK		PAXOS_JOURNAL_BLOCK
+#define END_BLOCKS	(2 * PAXOS_JOURNAL_BATCH)	/* that a start reads after a short batch */
 #define MORE		100	/* blocks into which a journal can grow */
 
 /**

@@ -477,10 +477,28 @@ static void unreadable_end_is_wider_only_after_the_flag(struct kunit *test)
 	expect_start(b, -EIO);
 	b->bad++;
 	expect_start(b, 0);
-	b->bad = b->last + b->last_n + PAXOS_END_BLOCKS - 1;
+	b->bad = b->last + b->last_n + END_BLOCKS - 1;
 	expect_start(b, -EIO);
 	b->bad++;
 	expect_start(b, 0);
+}
+
+/* The next burst may allow a long batch, and a start must then read that far. */
+static void scrub_guards_the_blocks_of_a_long_batch(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+	struct paxos_scrub_pass pass;
+
+	begin_bulk(b);
+	write_all(b);
+	paxos_scrub_begin(&pass, &b->j.ring);
+	pass.supers = PAXOS_JOURNAL_SUPERS;
+	pass.ring.head = b->j.ring.head;
+	pass.ring.head.place += LONGEST + SHORT - 1;
+	KUNIT_ASSERT_EQ(test, paxos_scrub_next(&pass, &b->j.ring), PAXOS_SCRUB_READ);
+	KUNIT_ASSERT_EQ(test, paxos_scrub_check(&pass, NULL, -EIO), 1);
+	KUNIT_EXPECT_FALSE(test, paxos_journal_repair(&b->j, &pass.damage));
+	KUNIT_EXPECT_GE(test, b->j.fill_to, b->j.ring.head.place + LONGEST + SHORT);
 }
 
 static void end_of_the_ring_shortens_a_long_batch(struct kunit *test)
@@ -783,6 +801,7 @@ static struct kunit_case journal_format_cases[] = {
 	KUNIT_CASE(gap_of_a_short_and_a_long_batch_is_skipped),
 	KUNIT_CASE(long_batch_at_the_tail_is_skipped),
 	KUNIT_CASE(unreadable_end_is_wider_only_after_the_flag),
+	KUNIT_CASE(scrub_guards_the_blocks_of_a_long_batch),
 	KUNIT_CASE(end_of_the_ring_shortens_a_long_batch),
 	KUNIT_CASE(copy_alone_makes_no_long_batch),
 	KUNIT_CASE(full_log_is_copied_within_the_reserve),

@@ -1398,8 +1398,8 @@ static u64 scrub_beside_bad_block(struct kunit *test, u64 distance)
 static void scrub_overwrites_free_blocks_that_prevent_a_start(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, 0), PAXOS_JOURNAL_BATCH);
-	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, PAXOS_END_BLOCKS - 1), PAXOS_END_BLOCKS);
-	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, PAXOS_END_BLOCKS), 0);
+	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, END_BLOCKS - 1), END_BLOCKS);
+	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, END_BLOCKS), 0);
 }
 
 static void scrub_writes_the_damaged_superblock_first(struct kunit *test)

@@ -3,7 +3,6 @@
 #include "control/peer.h"
 #include "core/state/submission.h"
 #include "crypto/aes_gcm.h"
-#include "crypto/aes_gcm.h"
 #include "crypto/universal.h"
 #include "crypto/wipe.h"
 #include "group/quota.h"
@@ -137,6 +136,7 @@ struct paxos_backlog *paxos_backlog_alloc(void)
 
 /* The sandbox has no quotas, sockets, routes or threads. Without an epoch, a leader never rests. */
 RETURN(0, int, paxos_quota_add_group, struct paxos_net *home, struct netlink_ext_ack *extack)
+RETURN(true, bool, paxos_quota_allows_format_2, void)
 IGNORE(paxos_quota_del_group, struct paxos_net *home)
 IGNORE(paxos_timer_init, struct paxos_group *group)
 IGNORE(paxos_timer_end, struct paxos_group *group)

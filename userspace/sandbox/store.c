@@ -59,11 +59,6 @@ static int store_format(struct net *net, u64 bytes)
 	return error;
 }
 
-bool paxos_store_allows_format_2(void)
-{
-	return true;
-}
-
 int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 		     struct netlink_ext_ack *extack)
 {

@@ -31,7 +31,7 @@ static_assert(sizeof(struct paxos_journal_node) +
 #define ROOM		(PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX)
 #define NEW_SHARE	4
 
-/* A bulk load lasts for this many batches after the last one that a short batch could barely hold. */
+/* A bulk load lasts for this many batches after the last one that would fill a short batch. */
 #define BULK_BATCHES	64
 
 /*
@@ -218,9 +218,10 @@ static void grow_ring(struct paxos_journal *j)
 bool paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *damage)
 {
 	struct paxos_ring *ring = &j->ring;
+	const u64 near = ring->head.place + paxos_ring_end_blocks(ring);
 
 	/* A position from before the ring has grown may be anywhere. */
-	if (damage->unreadable_end < ring->head.place + PAXOS_END_BLOCKS + PAXOS_JOURNAL_BATCH)
+	if (damage->unreadable_end < near + PAXOS_JOURNAL_BATCH)
 		j->fill_to = max(j->fill_to, damage->unreadable_end);
 	if (damage->batch >= ring->tail.number && damage->batch > j->damaged) {
 		j->damaged = damage->batch;
@@ -250,7 +251,7 @@ static u32 longest_batch(const struct paxos_journal *j)
 	return min(paxos_ring_longest(&j->ring), max_t(u32, j->timely, PAXOS_JOURNAL_BATCH));
 }
 
-/* The end of the ring shortens a long batch, so the ring wraps at the same places in any version. */
+/* The end of the ring shortens a long batch, so the rule for the wrap is that of version 1. */
 static u32 batch_room(const struct paxos_journal *j)
 {
 	const struct paxos_ring *ring = &j->ring;

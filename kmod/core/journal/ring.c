@@ -4,7 +4,6 @@
 #include "ring.h"
 #include "state/chain.h"
 #include "types/digest.h"
-#include "types/xxh64.h"
 
 static_assert(sizeof(struct paxos_journal_super) == 88, "no holes");
 static_assert(sizeof(struct paxos_journal_batch) == 32, "no holes");
@@ -77,6 +76,12 @@ u32 paxos_ring_longest(const struct paxos_ring *ring)
 	const u64 share = ring->version > 1 ? ring->blocks / LONG_SHARE : 0;
 
 	return (u32)max_t(u64, min_t(u64, share, PAXOS_JOURNAL_LONG), PAXOS_JOURNAL_BATCH);
+}
+
+/* Get the number of blocks after the head that a start may have to read, after any batch. P32 */
+u32 paxos_ring_end_blocks(const struct paxos_ring *ring)
+{
+	return paxos_ring_longest(ring) + PAXOS_JOURNAL_BATCH;
 }
 
 /**

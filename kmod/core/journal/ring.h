@@ -13,9 +13,6 @@
 #define PAXOS_BATCH_BYTES	(PAXOS_JOURNAL_BATCH * PAXOS_JOURNAL_BLOCK)
 #define PAXOS_LONG_BYTES	(PAXOS_JOURNAL_LONG * PAXOS_JOURNAL_BLOCK)
 
-/* A short batch and the next one begin within this many blocks, even if the ring wraps. */
-#define PAXOS_END_BLOCKS	(2 * PAXOS_JOURNAL_BATCH)
-
 /*
  * Maximum number of bytes from the start of a &struct paxos_journal_node to the end of its batch.
  */
@@ -203,6 +200,7 @@ extern const char paxos_ring_no_memory[];
 u64 paxos_ring_least(u64 log_size);
 u64 paxos_ring_log_size(u64 bytes);
 u32 paxos_ring_longest(const struct paxos_ring *ring);
+u32 paxos_ring_end_blocks(const struct paxos_ring *ring);
 void paxos_ring_make(struct paxos_ring *ring, const u8 id[16], u64 blocks);
 u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block);
 u32 paxos_ring_append(struct paxos_ring *ring, u8 *batch, u32 node, u32 length, bool long_next);

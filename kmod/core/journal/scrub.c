@@ -68,7 +68,7 @@ enum paxos_scrub_step paxos_scrub_next(struct paxos_scrub_pass *pass,
 		return plan_read(pass, written->head.place);
 	/* The blocks that were written during the pass are not free. The next pass checks them. */
 	ring->head.place = max(ring->head.place, written->head.place);
-	pass->near = written->head.place + PAXOS_END_BLOCKS;
+	pass->near = written->head.place + paxos_ring_end_blocks(written);
 	return plan_read(pass, pass->last);
 }
 
