@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
@@ -52,6 +53,12 @@ struct journal {
 
 /* O_DIRECT needs aligned memory. */
 static alignas(BLOCK) uint8_t buffer[PAXOS_LONG_BYTES];
+
+/* The service reads only superblocks, and must not get a page of 2 MiB for that. */
+[[gnu::constructor]] static void avoid_huge_pages(void)
+{
+	madvise(buffer, sizeof(buffer), MADV_NOHUGEPAGE);
+}
 
 static int journal_read(struct paxos_disk *disk, uint64_t block, uint32_t n, const uint8_t **bytes)
 {
