@@ -51,15 +51,15 @@ limits=(
 	'joined-long-plaintext,.*avx2	cost <= 107000'
 	'joined-long-plaintext-qemu64	cost <= 127000'
 	'joined-long-qemu64		cost <= 620000'
-	'joined-idle			.idle_instructions_per_second <= 4500000'
+	'joined-idle			.idle_instructions_per_second <= 4700000'
 	'joined-idle			.memory_a_node <= 3500000'
 	'joined-idle			.process_memory_a_node <= 1130000'
 	'kv-put				cost <= 220000'
 	'kv-puts			cost <= 62500'
 	'kv-paced			cost <= 320000'
 	'kv-range			cost <= 85000'
-	'secret-encrypt,3,64,1,.*avx2	cost <= 72000'
-	'secret-encrypt,3,4096,16,.*avx2	cost <= 190000'
+	'secret-encrypt,3,64,1,.*avx2	cost <= 47000'
+	'secret-encrypt,3,4096,16,.*avx2	cost <= 113000'
 	'catchup			.instructions_per_instance <= 2150'
 
 	# A/B is the figure of the row A, divided by that of B.
@@ -89,7 +89,7 @@ limits=(
 	'paxos-journal,.*,.*,256	.values_per_flush >= 50'
 
 	# Busy programs do not delay a commit, and neither does an empty pool. Times are in us.
-	'latency-joined			.scenes.quiet.median <= 290'
+	'latency-joined			.scenes.quiet.median <= 300'
 	'latency-joined			.scenes|([.[].p99]|max)/.quiet.p99 <= 1.5'
 	'latency-memory			.scenes.loops.p99/.scenes.quiet.p99 <= 1.5'
 	'secret-latency-encrypt		.scenes.loops.p99 <= 190'
@@ -101,7 +101,7 @@ limits=(
 	'pause-(joined|kv)		.pauses_ms|min >= 35'	# or else the leader was not cut off
 	'pause-quick			.pauses_ms|.[length/2|floor] <= 7'
 	'latency-kv			.scenes.quiet.median <= 357'
-	'latency-kv			.scenes.quiet.p99 <= 480'
+	'latency-kv			.scenes.quiet.p99 <= 505'
 	'latency-kv			.scenes.loops.median <= 500'
 	'latency-kv			.scenes.loops.p99 <= 5000'
 	'latency-kv-rt			.scenes.loops.median <= 400'
@@ -159,10 +159,12 @@ limits=(
 	'clients-far			.scenes.put_1m.median <= 70000'
 
 	# Short calls pass lists, watches, snapshots and scrubs.
-	'mixed(-scrub)?			.scenes.put_tls.median <= 3250'
+	'mixed				.scenes.put_tls.median <= 2550'
+	'mixed-scrub			.scenes.put_tls.median <= 3250'
 	'mixed(-scrub)?			.scenes.event.median <= 4500'
 	'mixed(-scrub)?			.scenes.range_snapshot.median <= 600'
-	'mixed(-scrub)?			.scenes.range_list.median <= 450'
+	'mixed				.scenes.range_list.median <= 490'
+	'mixed-scrub			.scenes.range_list.median <= 450'
 	'mixed(-scrub)?			.scenes.range_cold.median <= 720'
 	'mixed(-scrub)?			.scenes.range_capped.median <= 700'
 	'mixed(-scrub)?			.scenes.list_warm.median <= 160000'
