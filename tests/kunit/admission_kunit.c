@@ -615,13 +615,12 @@ static void budget_stays_near_two_batches_and_leaves_room_in_the_log(struct kuni
 
 	KUNIT_EXPECT_LT(test, run_load(new_writer(test, 64 << 20), &load, 50), 2 * load.longest);
 	load.longest = LONGEST;
-	KUNIT_EXPECT_LT(test, run_load(new_writer(test, 16 << 20), &load, 50), 9 << 16);
-	core = new_writer(test, 24 << 20);
+	core = new_writer(test, 16 << 20);
 	KUNIT_EXPECT_GT(test, run_load(core, &load, 50), 1 << 20);
 	KUNIT_EXPECT_LT(test, paxos_admission_budget(core), (1 << 20) * 9 / 8);
 	core->log.pool->used += 15 << 20;
-	KUNIT_EXPECT_LT(test, run_load(core, &load, 20), PAXOS_ADMISSION_BASE * 7 / 8);
-	KUNIT_EXPECT_GT(test, paxos_admission_budget(core), PAXOS_ADMISSION_BASE * 3 / 4);
+	KUNIT_EXPECT_LT(test, run_load(core, &load, 20), PAXOS_ADMISSION_BASE * 9 / 8);
+	KUNIT_EXPECT_GE(test, paxos_admission_budget(core), PAXOS_ADMISSION_BASE);
 	core->log.pool->used -= 15 << 20;
 	KUNIT_EXPECT_EQ(test, paxos_admission_extra(core), 0);
 }

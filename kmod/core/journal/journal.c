@@ -35,6 +35,12 @@ static_assert(sizeof(struct paxos_journal_node) +
 #define BULK_BATCHES	64
 
 /*
+ * A full log stops all programs, and a trim takes dozens of writes. With no more free room than
+ * this, votes get only short batches, whose rate a trim keeps up with.
+ */
+#define TRIM_ROOM	(16U << 20)
+
+/*
  * A virtual machine that was cloned or restored must not write. Its disk may contain batches that
  * are newer than the state in its memory, and a write could overwrite these batches.
  */
@@ -262,6 +268,11 @@ static u32 batch_room(const struct paxos_journal *j)
 	       PAXOS_JOURNAL_BLOCK - PAXOS_BATCH_NODE_MAX;
 }
 
+static bool is_log_crowded(const struct paxos_log *log)
+{
+	return paxos_log_used(log) + TRIM_ROOM >= log->pool->limit;
+}
+
 static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 {
 	const struct paxos_ring *ring = &j->ring;
@@ -270,6 +281,7 @@ static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 	j->length = sizeof(struct paxos_journal_batch);
 	j->changed = j->length;
 	j->room = batch_room(j);
+	j->vote_room = j->room > ROOM && is_log_crowded(&core->log) ? ROOM : j->room;
 	if (!j->pass.next) {
 		j->pass.record = core->record;
 		j->pass.prefix = core->log.prefix;
@@ -343,11 +355,17 @@ static void put_memberships(struct paxos_journal *j, const struct paxos_core *co
 	}
 }
 
+/* Get the part of @room that the changed slots may take. */
+static u32 changed_room(const struct paxos_journal *j, u32 room)
+{
+	return j->copy.from.number ? room / NEW_SHARE : room;
+}
+
 /* Put the pass's changed slots into the batch. Returns false if @budget or @slice is used up. */
 static bool put_changed(struct paxos_journal *j, const struct paxos_core *core, int *budget,
 			u32 slice)
 {
-	const u32 room = j->copy.from.number ? j->room / NEW_SHARE : j->room;
+	const u32 room = changed_room(j, j->room), vote_room = changed_room(j, j->vote_room);
 	struct paxos_journal_pass *pass = &j->pass;
 
 	pass->next = max(pass->next, core->log.trim + 1);
@@ -359,7 +377,9 @@ static bool put_changed(struct paxos_journal *j, const struct paxos_core *core, 
 		slot = paxos_log_find(&core->log, pass->next);
 		if (!slot || slot->record <= core->durable)
 			continue;
-		if ((j->unused && j->length > ROOM - j->unused) || !put_slot(j, slot, room))
+		if (j->unused && j->length > ROOM - j->unused)
+			break;
+		if (!put_slot(j, slot, slot->chosen ? room : vote_room))
 			break;
 		j->changed = j->length;
 		if (slot->record <= pass->record)
@@ -434,7 +454,7 @@ static u32 copy_room(const struct paxos_journal *j)
 /* P32: a start must be able to read more blocks after a batch that allows a long one. */
 static void note_load(struct paxos_journal *j)
 {
-	const u32 room = j->copy.from.number ? ROOM / NEW_SHARE : ROOM;
+	const u32 room = changed_room(j, ROOM);
 
 	if (j->changed + paxos_ring_slot_size(PAXOS_VALUE_MAX) > room &&
 	    paxos_ring_longest(&j->ring) > PAXOS_JOURNAL_BATCH)
@@ -641,8 +661,7 @@ void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxo
 	measure_disk(j, bytes, ev->durable.ms);
 	ev->durable.bytes = bytes;
 	if (j->bulk_left)
-		ev->durable.longest = j->has_long_buf ? longest_batch(j) * PAXOS_JOURNAL_BLOCK :
-							PAXOS_BATCH_BYTES;
+		ev->durable.longest = j->vote_room + PAXOS_BATCH_NODE_MAX;
 	j->at = now;
 	if (j->supers) {
 		j->supers--;

@@ -84,6 +84,7 @@ struct paxos_journal_cut {
  * @long_next: the last batch has allowed the next one to be long
  * @timely: number of blocks that the disk is expected to write within PAXOS_JOURNAL_LONG_MS
  * @room: bytes that the slots of the batch in @buf may take
+ * @vote_room: bytes up to which that batch takes slots that are not decided
  * @changed: length of that batch after its last changed slot
  * @length: length of the batch in @buf in bytes, 0 = none was begun
  * @zeros: this many bytes at the end of the first block of @buf are known to be zero
@@ -116,6 +117,7 @@ struct paxos_journal {
 	bool long_next;
 	u32 timely;
 	u32 room;
+	u32 vote_room;
 	u32 changed;
 	u32 length;
 	u32 zeros;

@@ -24,14 +24,8 @@
  */
 #define CYCLE_QUARTERS	13
 
-/*
- * A full log stops all programs, so its free room must last for the dozens of writes of a trim. The
- * disks get at most 1/ROOM_PART of the room above TRIM_ROOM, but at least LEAST_SIXTEENTHS of the
- * base. With what the budgets exceed their target, that is the load which short batches carry.
- */
-#define TRIM_ROOM		(8U << 20)
-#define ROOM_PART		16
-#define LEAST_SIXTEENTHS	13
+/* The free room of the log must last for the dozens of writes of a trim. */
+#define ROOM_PART	16
 
 /* One sample may be an outlier, so it changes the bytes for the disks by at most these parts. */
 #define RISE_PART	8
@@ -223,7 +217,6 @@ static u32 bytes_for_disks(const struct paxos_core *core, u64 us)
 	const struct paxos_admission_disk *disk = &a->disk;
 	const u64 base = paxos_admission_base(core), bulk = min_t(u64, a->sample.bulk, U32_MAX);
 	const u64 old = base + disk->extra, limit = core->log.pool->limit;
-	const u64 taken = paxos_log_used(&core->log) + TRIM_ROOM;
 	u64 bytes;
 
 	if (disk->longest <= SHORT_BATCH)
@@ -233,9 +226,9 @@ static u32 bytes_for_disks(const struct paxos_core *core, u64 us)
 	bytes = div64_u64(bulk * short_batch_us(disk) * CYCLE_QUARTERS, 4 * us);
 	bytes = min(max(bytes, old - old / FALL_PART), old + old / RISE_PART);
 	/* More than two batches would only wait. */
-	bytes = min(max(bytes, base), div_u64(base * disk->longest, SHORT_BATCH));
-	bytes = min(bytes, (limit - min(taken, limit)) / ROOM_PART);
-	return (u32)max(bytes, base * LEAST_SIXTEENTHS / 16);
+	bytes = min(bytes, div_u64(base * disk->longest, SHORT_BATCH));
+	bytes = min(bytes, (limit - min(paxos_log_used(&core->log), limit)) / ROOM_PART);
+	return (u32)max(bytes, base);
 }
 
 /**
@@ -257,10 +250,8 @@ void paxos_admission_adapt(struct paxos_core *core, u32 network_us)
 	const u64 product = div64_u64((u64)decided * network_us, us);
 	const u32 for_disks = bytes_for_disks(core, us);
 	const u64 target = min(for_disks + product, 2ULL * core->log.window_bytes);
-	/* The group exceeds its target by each writer's increase, too much for a crowded log. */
-	const bool is_crowded = for_disks < paxos_admission_base(core);
-	const u64 increase = is_crowded ? target / (2 * INCREASE) : target / INCREASE;
-	const u32 extra = for_disks - min(for_disks, paxos_admission_base(core));
+	const u64 increase = target / INCREASE;
+	const u32 extra = for_disks - paxos_admission_base(core);
 	const u32 unneeded = paxos_admission_extra(core) - min(paxos_admission_extra(core), extra);
 	const u64 old = paxos_admission_budget(core);
 	u64 budget;
