@@ -5,6 +5,7 @@
 #include "journal_bed.h"
 
 #define LOG_SIZE	(4 * 1024 * 1024)
+#define ROOMY		(32 * 1024 * 1024)	/* a log-size with which votes get long batches */
 #define BLOCKS		5120	/* the shortest journal for LOG_SIZE */
 #define LONGEST		159	/* a 32nd of its ring */
 #define SHORT		PAXOS_JOURNAL_BATCH
@@ -557,6 +558,24 @@ static void vote_again(struct bed *b)
 		put(b, b->core->log.prefix + s, n, 1, PAXOS_VALUE_MAX);
 }
 
+static u32 longest_for_votes(struct bed *b, u64 log_size)
+{
+	paxos_pool_set_limit(&b->node->pool, log_size);
+	b->longest = 0;
+	vote_again(b);
+	write_two(b);
+	return b->longest;
+}
+
+static void votes_get_long_batches_only_beside_free_room(struct kunit *test)
+{
+	struct bed *b = new_bed(test);
+
+	begin_bulk(b);
+	KUNIT_EXPECT_LE(test, longest_for_votes(b, ROOMY / 2), SHORT);
+	KUNIT_EXPECT_GT(test, longest_for_votes(b, ROOMY), SHORT);
+}
+
 /* P33a: the figures are those of paxos_ring_least(). */
 static void full_log_is_copied_within_the_reserve(struct kunit *test)
 {
@@ -565,6 +584,8 @@ static void full_log_is_copied_within_the_reserve(struct kunit *test)
 	u64 begin;
 
 	learn(b, values);
+	/* The worst case has long batches throughout, which votes get only beside free room. */
+	paxos_pool_set_limit(&b->node->pool, ROOMY);
 	while (!b->j.copy.from.number) {
 		vote_again(b);
 		write_once(b, 0);
@@ -577,6 +598,7 @@ static void full_log_is_copied_within_the_reserve(struct kunit *test)
 		vote_again(b);
 		write_once(b, 0);
 	}
+	paxos_pool_set_limit(&b->node->pool, LOG_SIZE);
 	KUNIT_EXPECT_GT(test, b->longest, SHORT);
 	KUNIT_EXPECT_LE(test, b->j.ring.head.place - begin, log * 17 / 10 + LONGEST);
 	write_all(b);
@@ -804,6 +826,7 @@ static struct kunit_case journal_format_cases[] = {
 	KUNIT_CASE(scrub_guards_the_blocks_of_a_long_batch),
 	KUNIT_CASE(end_of_the_ring_shortens_a_long_batch),
 	KUNIT_CASE(copy_alone_makes_no_long_batch),
+	KUNIT_CASE(votes_get_long_batches_only_beside_free_room),
 	KUNIT_CASE(full_log_is_copied_within_the_reserve),
 	KUNIT_CASE(long_batch_keeps_a_trimmed_change),
 	KUNIT_CASE(scrub_finds_a_flip_in_each_piece),

@@ -201,7 +201,7 @@ static void fit_bursts(struct sim_plan *plan, const struct sim_order *order)
 	prefer(plan, order, KNOB_length, rng_between(&rng, 24000, 32768));
 	prefer(plan, order, KNOB_window, rng_between(&rng, 64, 256));
 	prefer(plan, order, KNOB_window_bytes, 1 << 21);
-	prefer(plan, order, KNOB_log_size, draw_scale(&rng, 7 << 20, 20 << 20));
+	prefer(plan, order, KNOB_log_size, draw_scale(&rng, 12 << 20, 32 << 20));
 	prefer(plan, order, KNOB_mtu, 9000);
 	prefer(plan, order, KNOB_delay, draw_scale(&rng, 50, 1000));
 	prefer(plan, order, KNOB_disk, rng_between(&rng, 10000, 40000));
