@@ -172,11 +172,12 @@ limits=(
 	'mixed-scrub			.scrubbing >= 0.8'
 
 	# A short write passes a bulk writer, which keeps its rate. With encryption, the one CPU
-	# keeps that rate below its target, twice etcd's, so the limit guards against a regression.
+	# keeps that below its target, twice etcd's, so a second limit guards against regressions.
 	'bulk-append(-plaintext)?	[.scenes[].median]|max <= 100000'
 	'bulk-append(-plaintext)?	[.scenes[].p99]|max <= 160000'
 	'bulk-append			[.scenes[].bulk_rate]|min >= 6800000'
 	'bulk-append			.scenes.leader.bulk_rate >= 16000000'
+	'bulk-append/bulk-puts-etcd	.scenes.leader.bulk_rate >= 2'
 	'bulk-append-plaintext		.scenes.leader.bulk_rate >= 17500000'
 	'bulk-puts			[.scenes[].median]|max <= 120000'
 	'bulk-puts(-plaintext)?		[.scenes[].p99]|max <= 280000'
