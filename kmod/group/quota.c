@@ -48,7 +48,7 @@ module_param(max_user_groups, uint, 0644);
 MODULE_PARM_DESC(max_user_groups, "Groups in all user namespaces of one user (default: 0)");
 
 /* This limit must hold from the load of a new release on, before the service starts its groups. */
-static unsigned int max_journal_format = PAXOS_JOURNAL_VERSION;
+static unsigned int max_journal_format = PAXOS_JOURNAL_LATEST;
 module_param(max_journal_format, uint, 0644);
 MODULE_PARM_DESC(max_journal_format,
 		 "1 keeps the journals of groups that start later readable for 0.8 (default: 2)");

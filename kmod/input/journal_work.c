@@ -158,7 +158,7 @@ static int store_read(struct journal_store *store)
 		store_stay_offline(group, r->restore.reader.why, err);
 		if (r->restore.reader.version)
 			pr_err("group %s: the journal has version %u, and this module reads up to version %u\n",
-			       group->name, r->restore.reader.version, PAXOS_JOURNAL_VERSION);
+			       group->name, r->restore.reader.version, PAXOS_JOURNAL_LATEST);
 	} else {
 		store_report_damage(store, &r->restore);
 		paxos_scrubber_start(group, store->file.file, &store->journal.ring);

@@ -191,7 +191,7 @@ static bool write_once(enum what what, const struct program_op *op)
 	if (journal.failed)
 		return true;
 	if (op->f & 1)
-		core.journal_version = PAXOS_JOURNAL_VERSION;
+		core.journal_version = PAXOS_JOURNAL_LATEST;
 	while (!paxos_journal_fill(&journal, &core))
 		;
 	if (what == FORGE)

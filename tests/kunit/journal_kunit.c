@@ -272,7 +272,7 @@ static void journal_of_a_later_version_is_refused_and_stays(struct kunit *test)
 	struct paxos_journal_super w;
 
 	memcpy(&w, b->block[1], sizeof(w));
-	w.version = cpu_to_be32(PAXOS_JOURNAL_VERSION + 1);
+	w.version = cpu_to_be32(PAXOS_JOURNAL_LATEST + 1);
 	w.checksum = cpu_to_be64(paxos_digest_bytes(w.id, &w, summed));
 	memcpy(b->block[1], &w, sizeof(w));
 	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);

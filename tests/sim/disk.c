@@ -279,7 +279,7 @@ static void format(struct sim *sim, struct sim_node *node)
 	rng = disk_rng(d, KNOB_disk);
 	paxos_ring_make(&ring, node->core.config.incarnation, d->disk.blocks);
 	if (sim->plan.upgrade == UPGRADE_BEFORE)
-		ring.version = PAXOS_JOURNAL_VERSION;
+		ring.version = PAXOS_JOURNAL_LATEST;
 	d->disk.blocks += SPARE;
 	ring.tail.place = ring.blocks - PAXOS_JOURNAL_BATCH -
 			  rng_below(&rng, sim->plan.bursts ? 800 : 50);

@@ -17,7 +17,8 @@
 #include <linux/paxos_wire.h>
 
 #define PAXOS_JOURNAL_MAGIC	0x7061786f736a6e6cULL	/* "paxosjnl" */
-#define PAXOS_JOURNAL_VERSION	2
+#define PAXOS_JOURNAL_VERSION	1	/* of a new journal */
+#define PAXOS_JOURNAL_LATEST	2	/* the highest version */
 #define PAXOS_JOURNAL_BLOCK	4096	/* bytes of a block */
 #define PAXOS_JOURNAL_SUPERS	2	/* superblocks, at the beginning */
 #define PAXOS_JOURNAL_BATCH	64	/* maximum number of blocks in a short batch */
@@ -27,7 +28,7 @@
 /**
  * struct paxos_journal_super - where the journal begins
  * @magic: PAXOS_JOURNAL_MAGIC
- * @version: 1 to PAXOS_JOURNAL_VERSION
+ * @version: PAXOS_JOURNAL_VERSION to PAXOS_JOURNAL_LATEST
  * @group: id of the group
  * @node: node id, 0 = no node has used the journal
  * @pad: zero up to PAXOS_JOURNAL_REPAIRS. Then follows a __be32 that says how often the node has

@@ -95,7 +95,7 @@ void paxos_ring_make(struct paxos_ring *ring, const u8 id[16], u64 blocks)
 	memset(ring, 0, sizeof(*ring));
 	memcpy(ring->id, id, sizeof(ring->id));
 	ring->blocks = blocks - PAXOS_JOURNAL_SUPERS;
-	ring->version = 1;
+	ring->version = PAXOS_JOURNAL_VERSION;
 	ring->tail.number = 1;
 	ring->head = ring->tail;
 }
@@ -307,7 +307,7 @@ int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 		why = WHY_DAMAGED;
 		if (be64_to_cpu(w.checksum) != super_checksum(&w))
 			continue;
-		if (!w.version || be32_to_cpu(w.version) > PAXOS_JOURNAL_VERSION) {
+		if (!w.version || be32_to_cpu(w.version) > PAXOS_JOURNAL_LATEST) {
 			reader->version = be32_to_cpu(w.version);
 			return reader_refuse(reader, "the journal has a later format: install a later release");
 		}

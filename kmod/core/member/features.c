@@ -97,7 +97,7 @@ void paxos_features_tick(struct paxos_core *core)
 	else if (!core->upgraded_at)
 		core->upgraded_at = max(core->now, 1ULL);
 	else if (core->now >= core->upgraded_at + PAXOS_HELLO_MS)
-		core->journal_version = PAXOS_JOURNAL_VERSION;
+		core->journal_version = PAXOS_JOURNAL_LATEST;
 }
 
 enum paxos_reason paxos_features_receive(struct paxos_core *core, const struct paxos_header *header,

@@ -146,7 +146,7 @@ static int journal_begin(struct journal *j, const char *path, int flags)
 	close(j->fd);
 	if (j->reader.version)
 		fail("\"%s\" has the format of version %u, and this release reads up to version %u: install a later release",
-		     path, j->reader.version, PAXOS_JOURNAL_VERSION);
+		     path, j->reader.version, PAXOS_JOURNAL_LATEST);
 	else if (j->device && flags & O_RDWR && j->reader.why != paxos_ring_damaged)
 		fail("\"%s\": %s; " OTHER_DEVICE, path, j->reader.why);
 	else
