@@ -263,7 +263,8 @@ void paxos_admission_adapt(struct paxos_core *core, u32 network_us)
 	if (decided > target)
 		budget = max(div_u64(old * target, decided), old / 2) + increase;
 	else
-		budget = max(div_u64(a->sample.admitted * target, decided) + increase, old - unneeded);
+		budget = max(div_u64(a->sample.admitted * target, decided) + increase,
+			     old - unneeded);
 	budget = min_t(u64, budget, core->log.window_bytes);
 	a->budget = max_t(u32, (u32)budget, paxos_admission_least_budget(core));
 	a->disk.extra = extra;
