@@ -50,7 +50,7 @@ static void pass(struct cluster *c, u32 ms)
 		KUNIT_ASSERT_EQ(c->test, renew.error, 0);
 		cluster_pass(c, step);
 	}
-	for (id = 1; id <= c->n; id++)
+	for (id = 1; id <= (u8)c->n; id++)
 		if (cluster_core(c, id)->config.encrypt)
 			KUNIT_ASSERT_FALSE(c->test, c->in_clear & paxos_node_bit(id));
 }
@@ -185,7 +185,7 @@ static void keys_stay_and_no_greeting_uses_them(struct kunit *test)
 	KUNIT_EXPECT_PTR_EQ(test, cluster_core(c, 1)->keys.traffic[0], own);
 	KUNIT_EXPECT_PTR_EQ(test, cluster_core(c, 2)->keys.traffic[0], copy);
 	submit(c, 1, 1);
-	for (type = 1; type < __PAXOS_WIRE_MAX; type++) {
+	for (type = 1; type < (u8)__PAXOS_WIRE_MAX; type++) {
 		const bool greets = type == PAXOS_WIRE_HELLO || type == PAXOS_WIRE_INIT ||
 				    type == PAXOS_WIRE_FEATURES;
 

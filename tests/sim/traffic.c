@@ -143,7 +143,7 @@ static void install_key(struct sim *sim, struct sim_node *node)
 static bool plan_key(struct sim *sim, struct sim_node *node)
 {
 	struct sim_rekey *r = &node->rekey;
-	struct sim_key k = { .sim = sim };
+	struct sim_key k = { .sim = sim }, *copy;
 
 	if (!paxos_traffic_plan(&node->core, r->node, rng_next(&r->rng), &k.key, k.bytes))
 		return false;
@@ -153,10 +153,11 @@ static bool plan_key(struct sim *sim, struct sim_node *node)
 		return false;
 	k.key.encrypt = encrypt_message;
 	k.key.decrypt = decrypt_message;
-	r->key = malloc(sizeof(k));
-	if (!r->key)
+	copy = malloc(sizeof(*copy));
+	if (!copy)
 		abort();
-	memcpy(r->key, &k, sizeof(k));
+	*copy = k;
+	r->key = &copy->key;
 	return true;
 }
 

@@ -5,6 +5,7 @@
 
 #include "../../kmod/core/types/port.h"
 
+__attribute__((nonnull))
 u64 xxh64(const void *data, size_t len, u64 seed)
 {
 	return XXH64(data, len, seed);
