@@ -39,7 +39,6 @@ paxos-core := \
 	kmod/core/member/hello.o \
 	kmod/core/member/hold.o \
 	kmod/core/member/recover.o \
-	kmod/core/member/traffic.o \
 	kmod/core/member/voters.o \
 	kmod/core/order.o \
 	kmod/core/probe.o \
@@ -105,11 +104,9 @@ paxos-kernel := \
 	kmod/control/submit.o \
 	kmod/control/turn.o \
 	kmod/crypto/aead.o \
-	kmod/crypto/aes_gcm.o \
 	kmod/crypto/cipher.o \
 	kmod/crypto/universal.o \
 	kmod/crypto/wipe.o \
-	kmod/crypto/workspace.o \
 	kmod/free.o \
 	kmod/group/addr.o \
 	kmod/group/group.o \
@@ -123,7 +120,6 @@ paxos-kernel := \
 	kmod/input/receive.o \
 	kmod/input/scrub_work.o \
 	kmod/input/tick.o \
-	kmod/input/traffic_work.o \
 	kmod/main.o \
 	kmod/memory/memory.o \
 	kmod/memory/scratch.o \

@@ -18,7 +18,6 @@ ALL :=
 ALSO :=
 MAIN :=
 FIGURES :=
-TRAFFIC :=
 JOIN :=
 LIST :=
 BASE :=
@@ -268,7 +267,7 @@ machines:
 #: make powercut  run a group with journals on virtual machines under load, and cut the power
 #:                of some of them COUNT=3 times; then pause machines while they hold a lock;
 #:                T=lossy only cuts the power among five, T=three among three, T=long among three
-#:                during long batches; T=pause only pauses
+#:                with long values; T=pause only pauses
 .PHONY: powercut
 powercut:
 	@$(call ktap,COUNT=$(COUNT) SEED=$(SEED) tests/machines/powercut $(T))
@@ -398,10 +397,9 @@ ci:
 
 #: make bench     count the CPU instructions for each decided value, in paxos.ko and other systems;
 #:                T="PREFIX ..." selects some, T='NAME$' one; NODES="3 5" BYTES="64 1024"
-#:                OUTSTANDING="1 8 64 256" and COUNT=N set the sizes, MTU=9000 the links,
-#:                CPU=avx2|qemu64 the CPU and TRAFFIC=encrypt|plaintext the encryption;
-#:                SHORT=1 takes half a minute; MAIN=1 has the main latencies and costs;
-#:                PROFILE=N prints the N functions that run the most instructions;
+#:                OUTSTANDING="1 8 64 256" and COUNT=N set the sizes, MTU=9000 the links and
+#:                CPU=avx2 the CPU; SHORT=1 takes half a minute; MAIN=1 has the main latencies
+#:                and costs; PROFILE=N prints the N functions that run the most instructions;
 #:                SCENES=REGEX selects scenes of the rows clients-* and mixed*; FIGURES=1 measures
 #:                the rows of the README and the manual, and writes their tables
 .PHONY: bench

@@ -5,7 +5,6 @@
 #include <linux/sched.h>
 #include <linux/slab.h>
 
-#include "crypto/aes_gcm.h"
 #include "crypto/universal.h"
 #include "crypto/wipe.h"
 #include "free.h"
@@ -48,10 +47,6 @@ void paxos_group_clear_core(struct paxos_core *core)
 
 static void group_free(struct paxos_group *group)
 {
-	int i;
-
-	for (i = 0; i < PAXOS_NODE_MAX; i++)
-		paxos_gcm_free(group->core.keys.traffic[i]);
 	paxos_group_clear_core(&group->core);
 	paxos_universal_free(&group->core.keys);
 	kvfree(group->core.log.dir);

@@ -25,9 +25,6 @@
 
 static struct workqueue_struct *workqueue;
 
-/* Its work waits for grace periods, for many groups at once, and must not delay the refills. */
-static struct workqueue_struct *rekey_queue;
-
 static void account_step(const struct paxos_group *group, u64 prefix, u8 state)
 {
 	const struct paxos_core *core = &group->core;
@@ -163,8 +160,6 @@ static void step_locked(struct paxos_group *group, struct paxos_event *event,
 		group->sequence += ob->n_out;
 		scratch->no_trains = core->offloads.broken;
 	}
-	if (unlikely(bits & PAXOS_STEP_KEYS))
-		queue_work(rekey_queue, &group->rekey);
 	result->peers = bits & PAXOS_STEP_PEERS;
 	result->held = bits & PAXOS_STEP_HELD;
 	/* Trims are requests, so a message need not look for a log that has got emptier. */
@@ -384,11 +379,11 @@ void paxos_run_refill(struct work_struct *work)
 }
 
 /**
- * paxos_run_init - create the workqueues
+ * paxos_run_init - create the workqueue that refills pools
  *
- * The workers that refill pools have a high priority. Incoming values can use up a pool's free
- * memory within a few milliseconds. Until the worker runs, steps get only memory that the host has
- * at hand, and further values are dropped.
+ * The workqueue's workers have a high priority. Incoming values can use up a pool's free memory
+ * within a few milliseconds. Until the worker runs, steps get only memory that the host has at
+ * hand, and further values are dropped.
  *
  * The workers allocate with __GFP_NORETRY, because trying harder to get memory would slow down
  * other programs.
@@ -398,13 +393,7 @@ void paxos_run_refill(struct work_struct *work)
 int paxos_run_init(void)
 {
 	workqueue = alloc_workqueue("paxos", WQ_UNBOUND | WQ_HIGHPRI, 0);
-	if (!workqueue)
-		return -ENOMEM;
-	rekey_queue = alloc_workqueue("paxos-rekey", WQ_UNBOUND, 0);
-	if (rekey_queue)
-		return 0;
-	destroy_workqueue(workqueue);
-	return -ENOMEM;
+	return workqueue ? 0 : -ENOMEM;
 }
 
 /**
@@ -412,6 +401,5 @@ int paxos_run_init(void)
  */
 void paxos_run_uninit(void)
 {
-	destroy_workqueue(rekey_queue);
 	destroy_workqueue(workqueue);
 }

@@ -107,7 +107,7 @@ wg_dropins := $(UNITDIR)/wg-quick@.service.d
 lib_objects := $(lib_sources:$(here)%.c=$(build)/obj/%.o)
 ctl_objects := $(ctl_sources:$(here)%.c=$(build)/obj/%.o) \
 	       $(addprefix $(build)/obj/core/,types/digest.o types/quorum.o journal/ring.o) \
-	       $(build)/obj/port/xxh64.o $(build)/obj/nodes.o
+	       $(build)/obj/nodes.o
 # The test programs link all objects of the tool except main.o.
 ctl_parts := $(filter-out %/main.o,$(ctl_objects))
 
@@ -137,10 +137,6 @@ $(build)/obj/paxosctl/%.o: $(here)paxosctl/%.c $(lastword $(MAKEFILE_LIST))
 $(build)/obj/core/%.o: $(top)/kmod/core/%.c $(lastword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(flags) -I$(top)/kmod/core -c -o $@ $<
-
-$(build)/obj/port/%.o: $(here)port/%.c $(lastword $(MAKEFILE_LIST))
-	@mkdir -p $(@D)
-	$(call say,CC)$(CC) $(flags) $(lib_cflags) -c -o $@ $<
 
 # The sandbox runs these files of the module, on the interfaces in sandbox/kernel.h.
 module_sources := $(wildcard $(addprefix $(top)/kmod/,core/*.c core/*/*.c netlink/*.c)) \

@@ -351,7 +351,6 @@ static_assert(sizeof(struct paxos_channel_run) == 32);
 static_assert(sizeof(struct paxos_channel_status) == 112);
 static_assert(sizeof(struct paxos_channel_journal) == 96);
 static_assert(sizeof(struct paxos_channel_scrub) == 32);
-static_assert(sizeof(struct paxos_channel_budget) == 24);
 static_assert(sizeof(struct paxos_channel_entry) == 56);
 static_assert(sizeof(struct paxos_channel_read) == 72);
 static_assert(sizeof(struct paxos_channel_barrier) == 24);
@@ -552,9 +551,6 @@ static long channel_ioctl(struct file *file, unsigned int command, unsigned long
 	case PAXOS_CHANNEL_SCRUB:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_scrub),
 				    PAXOS_CHANNEL_MAY_READ, paxos_follow_scrub);
-	case PAXOS_CHANNEL_BUDGET:
-		return ioctl_follow(ch, user, sizeof(struct paxos_channel_budget),
-				    PAXOS_CHANNEL_MAY_READ, paxos_follow_budget);
 	case PAXOS_CHANNEL_READ:
 		return ioctl_follow(ch, user, sizeof(struct paxos_channel_read),
 				    PAXOS_CHANNEL_MAY_READ, paxos_follow_read);

@@ -6,7 +6,6 @@
 #include <linux/uaccess.h>
 
 #include "core/replica/catchup.h"
-#include "core/state/admission.h"
 #include "core/types/ballot.h"
 #include "core/types/digest.h"
 #include "follow.h"
@@ -163,19 +162,6 @@ int paxos_follow_scrub(struct paxos_channel *ch, struct paxos_group *group,
 	dead = group->dead;
 	call->scrub.interval = group->scrub.interval;
 	call->scrub.request = group->scrub.request;
-	spin_unlock_bh(&group->lock);
-	return dead ? follow_refuse(why, -ENODEV, "the group was deleted") : 0;
-}
-
-int paxos_follow_budget(struct paxos_channel *ch, struct paxos_group *group,
-			union paxos_follow_call *call, const char **why)
-{
-	bool dead;
-
-	spin_lock_bh(&group->lock);
-	dead = group->dead;
-	call->budget.bytes = paxos_admission_budget(&group->core);
-	call->budget.extra = paxos_admission_extra(&group->core);
 	spin_unlock_bh(&group->lock);
 	return dead ? follow_refuse(why, -ENODEV, "the group was deleted") : 0;
 }

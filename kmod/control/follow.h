@@ -15,7 +15,6 @@ union paxos_follow_call {
 	struct paxos_channel_roster roster;
 	struct paxos_channel_journal journal;
 	struct paxos_channel_scrub scrub;
-	struct paxos_channel_budget budget;
 	struct paxos_channel_read read;
 	struct paxos_channel_barrier barrier;
 	struct paxos_channel_info info;
@@ -37,8 +36,6 @@ int paxos_follow_journal(struct paxos_channel *ch, struct paxos_group *group,
 			 union paxos_follow_call *call, const char **why);
 int paxos_follow_scrub(struct paxos_channel *ch, struct paxos_group *group,
 		       union paxos_follow_call *call, const char **why);
-int paxos_follow_budget(struct paxos_channel *ch, struct paxos_group *group,
-			union paxos_follow_call *call, const char **why);
 int paxos_follow_read(struct paxos_channel *ch, struct paxos_group *group,
 		      union paxos_follow_call *call, const char **why);
 int paxos_follow_skim(struct paxos_channel *ch, struct paxos_group *group,

@@ -18,7 +18,6 @@
 #define PAXOS_STEP_LIVENESS	32	/* start or keep sending LIVENESS to all members */
 #define PAXOS_STEP_PEERS	64	/* the members or an address have changed */
 #define PAXOS_STEP_HELD		128	/* a held datagram is due: call paxos_order_take() */
-#define PAXOS_STEP_KEYS		256	/* a worker must call paxos_traffic_plan() for each node */
 
 void paxos_step_advance(struct paxos_core *core, struct paxos_outbox *ob);
 u64 paxos_core_deadline(const struct paxos_core *core);

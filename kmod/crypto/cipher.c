@@ -7,10 +7,8 @@
 #include <linux/mutex.h>
 
 #include "aead.h"
-#include "aes_gcm.h"
 #include "cipher.h"
 #include "memory/scratch.h"
-#include "workspace.h"
 
 #define HEADER		sizeof(struct paxos_wire_header)
 #define TRAILER		(PAXOS_WIRE_AEAD_TAG + PAXOS_WIRE_NONCE)
@@ -122,16 +120,12 @@ int paxos_cipher_load(void)
 	err = loaded ? 0 : choose_cipher();
 	if (err)
 		paxos_aead_free();
-	else
-		paxos_gcm_load();
 	mutex_unlock(&cipher_mutex);
 	return err;
 }
 
 void paxos_cipher_uninit(void)
 {
-	paxos_gcm_uninit();
 	paxos_aead_free();
-	paxos_workspace_uninit();
 	loaded = NULL;
 }

@@ -12,7 +12,6 @@
 #include "cipher.h"
 #include "memory/scratch.h"
 #include "wipe.h"
-#include "workspace.h"
 
 static DEFINE_PER_CPU(struct work_struct, wipes);
 static int hotplug_state;
@@ -20,7 +19,6 @@ static int hotplug_state;
 static int wipe_cpu(unsigned int cpu)
 {
 	paxos_scratch_wipe(cpu);
-	paxos_workspace_wipe(cpu);
 	/* Until the cipher is ready, a request may allocate or free its memory. */
 	if (paxos_cipher_get())
 		paxos_aead_wipe(cpu);

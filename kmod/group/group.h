@@ -135,7 +135,6 @@ struct paxos_unheard {
  * @trained: see &paxos_event.trained
  * @due: entry in &paxos_timer.due, while @armed is set
  * @refill: work that allocates memory for @pool
- * @rekey: work that makes and frees the traffic keys
  * @peers_changed: work that updates @peer after the log has changed members or their addresses
  * @writer: thread that reads and writes @journal, see journal_work.c
  * @journal: the open journal, NULL = none; while @write_at is 0, the journal belongs to @writer,
@@ -192,7 +191,6 @@ struct paxos_group {
 	atomic64_t trained;
 	struct timerqueue_node due;
 	struct work_struct refill;
-	struct work_struct rekey;
 	struct delayed_work peers_changed;
 	struct paxos_thread *writer;
 	struct paxos_journal *journal;

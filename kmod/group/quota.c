@@ -2,12 +2,11 @@
 /*
  * Limits on the number of groups and on the CPU time of their timers. A network namespace of the
  * initial user namespace has a quota of its own. Any user can make further namespaces, so all that
- * one user has made share one quota. The host can also limit the format of the journals.
+ * one user has made share one quota.
  */
 
 #include <linux/moduleparam.h>
 #include <linux/netlink.h>
-#include <linux/paxos_journal.h>
 #include <linux/paxos_sysctl.h>
 #include <linux/slab.h>
 #include <linux/user_namespace.h>
@@ -46,12 +45,6 @@ static unsigned int max_groups = 65536;
 static unsigned int max_user_groups;
 module_param(max_user_groups, uint, 0644);
 MODULE_PARM_DESC(max_user_groups, "Groups in all user namespaces of one user (default: 0)");
-
-/* This limit must hold from the load of a new release on, before the service starts its groups. */
-static unsigned int max_journal_format = PAXOS_JOURNAL_LATEST;
-module_param(max_journal_format, uint, 0644);
-MODULE_PARM_DESC(max_journal_format,
-		 "1 keeps the journals of groups that start later readable for 0.8 (default: 2)");
 
 static struct ctl_table_header *sysctl_header;
 static struct ctl_table sysctls[] = {
@@ -201,10 +194,4 @@ int paxos_quota_init(void)
 void paxos_quota_uninit(void)
 {
 	unregister_sysctl_table(sysctl_header);
-}
-
-/* Without the consent of this host, no journal of a group changes its format. */
-bool paxos_quota_allows_format_2(void)
-{
-	return READ_ONCE(max_journal_format) >= 2;
 }

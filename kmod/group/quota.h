@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Limits on the number of groups, on their timers' CPU time, and on their journals' format. */
+/* Limits on the number of groups and on the CPU time of their timers. */
 #ifndef _PAXOS_QUOTA_H
 #define _PAXOS_QUOTA_H
 
@@ -13,7 +13,6 @@ void paxos_quota_del_group(struct paxos_net *home);
 ktime_t paxos_quota_charge_run(struct paxos_net *home, ktime_t start, ktime_t end);
 int paxos_quota_open(struct paxos_net *home);
 void paxos_quota_close(struct paxos_net *home);
-bool paxos_quota_allows_format_2(void);
 int paxos_quota_init(void);
 void paxos_quota_uninit(void);
 

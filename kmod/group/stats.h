@@ -35,8 +35,7 @@
 	X(REFILL_FAILED, "refill-failed", "failed allocations for the pool")	\
 	X(IN_HELD, "in-held", "messages that waited for others which they had overtaken") \
 	X(FROM_TRAINS, "from-trains", "accepted datagrams that came as segments of one packet") \
-	X(QUEUE_DROPS, "queue-drops", "packets that UDP dropped while it queued trains") \
-	X(GCM_SENT, "gcm-sent", "datagrams that this node has encrypted with AES-GCM")
+	X(QUEUE_DROPS, "queue-drops", "packets that UDP dropped while it queued trains")
 
 enum paxos_counter {
 #define X(name, text, doc) PAXOS_COUNTER_##name,

@@ -11,6 +11,7 @@
 #include <linux/fs.h>
 #include <linux/module.h>
 #include <linux/netlink.h>
+#include <linux/sched/mm.h>
 #include <linux/slab.h>
 
 #include "core/journal/restore.h"
@@ -32,11 +33,6 @@
 #define GATHER_MIN_US	100
 #define GATHER_MAX_US	1000LL
 
-/*
- * After a failure, the large buffer is not allocated for this long, because each attempt reclaims.
- */
-#define LARGE_RETRY_MS	1000
-
 /**
  * struct journal_store - an open journal and its group
  * @journal: state of the journal; only the thread may use it while &paxos_group.write_at is 0
@@ -44,7 +40,6 @@
  * @group: the group
  * @thread: runs store_run()
  * @entry: entry in the list of all stores
- * @large_at: time in ms before which the large buffer is not allocated
  */
 struct journal_store {
 	struct paxos_journal journal;
@@ -52,7 +47,6 @@ struct journal_store {
 	struct paxos_group *group;
 	struct paxos_thread thread;
 	struct list_head entry;
-	u64 large_at;
 };
 
 /**
@@ -141,24 +135,27 @@ static int store_read(struct journal_store *store)
 {
 	struct paxos_reading *r = kvzalloc(sizeof(*r), GFP_KERNEL | __GFP_NOWARN);
 	struct paxos_group *group = store->group;
+	struct mem_cgroup *old;
 	int err;
 
 	if (!r) {
-		store_stay_offline(group, paxos_ring_no_memory, -ENOMEM);
+		store_stay_offline(group, "there is no memory to read the journal", -ENOMEM);
 		return -ENOMEM;
 	}
 	r->core = group->core;
 	r->restore.reader.disk = &store->file.disk;
 	r->restore.refill = store_refill;
+	old = set_active_memcg(group->memcg);
 	paxos_disk_begin_scan(&store->file);
+	set_active_memcg(old);
 	err = paxos_restore(&r->core, &store->journal, &r->restore);
 	if (err) {
 		paxos_group_clear_core(&r->core);
 		store_refill(&store->file.disk);
 		store_stay_offline(group, r->restore.reader.why, err);
 		if (r->restore.reader.version)
-			pr_err("group %s: the journal has version %u, and this module reads up to version %u\n",
-			       group->name, r->restore.reader.version, PAXOS_JOURNAL_LATEST);
+			pr_err("group %s: the journal has version %u, and this module reads version %u\n",
+			       group->name, r->restore.reader.version, PAXOS_JOURNAL_VERSION);
 	} else {
 		store_report_damage(store, &r->restore);
 		paxos_scrubber_start(group, store->file.file, &store->journal.ring);
@@ -230,22 +227,6 @@ static void store_gather(struct journal_store *store, u32 blocks, ktime_t took)
 		usleep_range(us, us + 1);
 }
 
-/* Only a journal under a bulk load has the large buffer. */
-static void store_choose_buffer(struct journal_store *store)
-{
-	struct paxos_journal *j = &store->journal;
-	const bool large = paxos_journal_wants_long(j);
-	u8 *buf;
-
-	if (large == j->has_long_buf || j->at < store->large_at)
-		return;
-	buf = paxos_disk_choose_buffer(&store->file, large);
-	if (buf)
-		paxos_journal_set_buffer(j, buf, large);
-	else
-		store->large_at = j->at + LARGE_RETRY_MS;
-}
-
 /* Write the next batch, wait until it is durable, and send the answers that depend on it. */
 static int store_write(struct journal_store *store)
 {
@@ -290,11 +271,9 @@ static int store_write(struct journal_store *store)
 	paxos_journal_done(j, err, ktime_to_ms(ended), &event);
 	while (!paxos_group_step(group, &event) && event.more)
 		cond_resched();
-	if (err)
-		return err;
-	store_choose_buffer(store);
-	store_gather(store, n, ended - began);
-	return 0;
+	if (!err)
+		store_gather(store, n, ended - began);
+	return err;
 }
 
 /*
@@ -429,7 +408,6 @@ int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 		return -ERANGE;
 	}
 	store->file.cancel = &group->dead;
-	store->file.memcg = group->memcg;
 	store->journal.buf = store->file.buf;
 	err = store_insert(store, extack);
 	if (err)

@@ -13,7 +13,6 @@
 #include <linux/magic.h>
 #include <linux/netlink.h>
 #include <linux/paxos_fs.h>
-#include <linux/sched/mm.h>
 #include <linux/slab.h>
 #include <linux/uio.h>
 #include <linux/vmalloc.h>
@@ -22,16 +21,19 @@
 
 #define TOUCH_DELAY	(30 * HZ)
 
+/* The block layer splits a read of this length into requests that run at the same time. */
+#define AHEAD_BYTES	(4 << 20)
+
 /**
- * struct paxos_large_buffer - the buffer for a start, and for the writes under a bulk load
- * @buf: the blocks; the block layer splits a read of them into requests that run at the same time
+ * struct paxos_read_ahead - the buffer with which a start reads the journal
+ * @buf: the blocks, as the disk had them before the first write
  * @pages: the pages of @buf
- * @block: during a scan: number of the first block
- * @n: during a scan: number of blocks
+ * @block: number of the first block
+ * @n: number of blocks
  */
-struct paxos_large_buffer {
-	u8 buf[PAXOS_LONG_BYTES];
-	struct bio_vec pages[PAXOS_LONG_BYTES / PAGE_SIZE];
+struct paxos_read_ahead {
+	u8 buf[AHEAD_BYTES];
+	struct bio_vec pages[AHEAD_BYTES / PAGE_SIZE];
 	u64 block;
 	u32 n;
 };
@@ -79,75 +81,44 @@ static int disk_transfer(struct paxos_file *f, unsigned int direction, u8 *buf,
 	return done == bytes ? 0 : -EIO;
 }
 
-/* Returns false if there is no memory. */
-static bool alloc_large(struct paxos_file *f, gfp_t effort)
-{
-	struct paxos_large_buffer *large;
-	struct mem_cgroup *old;
-
-	if (f->large)
-		return true;
-	old = set_active_memcg(f->memcg);
-	large = __vmalloc(sizeof(*large), GFP_KERNEL_ACCOUNT | __GFP_NOWARN | effort);
-	set_active_memcg(old);
-	if (!large)
-		return false;
-	paxos_disk_list_pages(large->pages, ARRAY_SIZE(large->pages), large->buf);
-	large->block = 0;
-	large->n = 0;
-	f->large = large;
-	return true;
-}
-
-static void free_large(struct paxos_file *f)
-{
-	kvfree_sensitive(f->large, sizeof(*f->large));
-	f->large = NULL;
-	f->scanning = false;
-}
-
 /**
  * paxos_disk_begin_scan - read ahead until the first write
  * @f: the journal
  *
  * Without the memory for that, the reads are short.
  *
- * Context: process.
+ * Context: process; charges the active memory cgroup.
  */
 void paxos_disk_begin_scan(struct paxos_file *f)
 {
-	f->scanning = alloc_large(f, __GFP_NORETRY);
+	struct paxos_read_ahead *a;
+
+	a = __vmalloc(sizeof(*a), GFP_KERNEL_ACCOUNT | __GFP_NORETRY | __GFP_NOWARN);
+	if (!a)
+		return;
+	paxos_disk_list_pages(a->pages, ARRAY_SIZE(a->pages), a->buf);
+	a->block = 0;
+	a->n = 0;
+	f->ahead = a;
 }
 
-/**
- * paxos_disk_choose_buffer - choose the buffer of the following writes
- * @f: the journal, which has been written before
- * @large: true for a buffer of PAXOS_LONG_BYTES; it is freed when the other one is chosen
- *
- * Context: process.
- * Return: the buffer, or NULL if there is no memory for it.
- */
-u8 *paxos_disk_choose_buffer(struct paxos_file *f, bool large)
+static void end_scan(struct paxos_file *f)
 {
-	if (!large)
-		free_large(f);
-	else if (!alloc_large(f, __GFP_NORETRY))
-		return NULL;
-	f->writes_large = large;
-	return large ? f->large->buf : f->buf;
+	kvfree_sensitive(f->ahead, sizeof(*f->ahead));
+	f->ahead = NULL;
 }
 
-/* Returns the contents of the blocks, or NULL if a read of these blocks alone has to get them. */
+/* Returns the contents of the blocks, or NULL if a short read has to get them. */
 static const u8 *read_ahead(struct paxos_file *f, u64 block, u32 n)
 {
-	struct paxos_large_buffer *a = f->large;
+	struct paxos_read_ahead *a = f->ahead;
 
 	if (block < a->block || block + n > a->block + a->n) {
 		a->block = block;
-		a->n = clamp_t(u64, f->disk.blocks - block, n, PAXOS_JOURNAL_LONG);
+		a->n = clamp_t(u64, f->disk.blocks - block, n, AHEAD_BYTES / PAXOS_JOURNAL_BLOCK);
 		/* The bad block may be one that the journal does not need. */
 		if (disk_transfer(f, ITER_DEST, a->buf, a->pages, block, a->n)) {
-			f->scanning = false;
+			end_scan(f);
 			return NULL;
 		}
 	}
@@ -160,17 +131,11 @@ static int disk_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes
 
 	if (READ_ONCE(*f->cancel))
 		return -ENODEV;
-	*bytes = f->scanning ? read_ahead(f, block, n) : NULL;
+	*bytes = f->ahead ? read_ahead(f, block, n) : NULL;
 	if (*bytes)
 		return 0;
-	if (n <= PAXOS_JOURNAL_BATCH) {
-		*bytes = f->buf;
-		return disk_transfer(f, ITER_DEST, f->buf, f->pages, block, n);
-	}
-	if (!alloc_large(f, 0))
-		return -ENOMEM;
-	*bytes = f->large->buf;
-	return disk_transfer(f, ITER_DEST, f->large->buf, f->large->pages, block, n);
+	*bytes = f->buf;
+	return disk_transfer(f, ITER_DEST, f->buf, f->pages, block, n);
 }
 
 /* A device that was pulled has the size 0, and so refuses each write with ENOSPC, too. */
@@ -193,12 +158,9 @@ static int disk_write(struct paxos_disk *disk, u64 block, u32 n)
 	if (S_ISREG(inode->i_mode) &&
 	    (!inode->i_nlink || i_size_read(inode) < disk->blocks * PAXOS_JOURNAL_BLOCK))
 		return -ESTALE;
-	if (f->large && !f->writes_large)
-		free_large(f);
-	if (f->writes_large)
-		err = disk_transfer(f, ITER_SOURCE, f->large->buf, f->large->pages, block, n);
-	else
-		err = disk_transfer(f, ITER_SOURCE, f->buf, f->pages, block, n);
+	if (f->ahead)
+		end_scan(f);
+	err = disk_transfer(f, ITER_SOURCE, f->buf, f->pages, block, n);
 	f->full = is_lack_of_space(f, err);
 	if (S_ISREG(inode->i_mode)) {
 		f->written = true;
@@ -362,7 +324,7 @@ void paxos_disk_close(struct paxos_file *f)
 		if (touch_last(f))
 			touch_now(f);
 	}
-	free_large(f);
+	end_scan(f);
 	kvfree_sensitive(f->buf, PAXOS_BATCH_BYTES);
 	if (f->file)
 		fput(f->file);

@@ -9,7 +9,6 @@
 #include "core/journal/ring.h"
 
 struct file;
-struct mem_cgroup;
 struct netlink_ext_ack;
 
 /**
@@ -22,11 +21,8 @@ struct netlink_ext_ack;
  * @full: the last write or flush has failed for lack of space
  * @cancel: points to &paxos_group.dead; if that flag is set, every read fails. Without this check,
  *	a deleted group could go on reading a long journal for minutes.
- * @memcg: the memory cgroup that pays for @large
- * @large: buffer for long reads or writes, NULL = none
- * @scanning: reads get more blocks than they ask for, into @large
- * @writes_large: writes take their bytes from @large
- * @buf: buffer of PAXOS_BATCH_BYTES bytes for all other reads and writes
+ * @ahead: buffer for long reads, NULL = none
+ * @buf: buffer of PAXOS_BATCH_BYTES bytes for reads and writes
  * @pages: the pages of @buf
  */
 struct paxos_file {
@@ -37,10 +33,7 @@ struct paxos_file {
 	bool written;
 	bool full;
 	const bool *cancel;
-	struct mem_cgroup *memcg;
-	struct paxos_large_buffer *large;
-	bool scanning;
-	bool writes_large;
+	struct paxos_read_ahead *ahead;
 	u8 *buf;
 	struct bio_vec pages[DIV_ROUND_UP(PAXOS_BATCH_BYTES, PAGE_SIZE)];
 };
@@ -48,7 +41,6 @@ struct paxos_file {
 void paxos_disk_list_pages(struct bio_vec *pages, size_t n, const u8 *buf);
 int paxos_disk_open(struct paxos_file *f, u32 fd, struct netlink_ext_ack *extack);
 void paxos_disk_begin_scan(struct paxos_file *f);
-u8 *paxos_disk_choose_buffer(struct paxos_file *f, bool large);
 void paxos_disk_close(struct paxos_file *f);
 int paxos_disk_init(void);
 void paxos_disk_uninit(void);

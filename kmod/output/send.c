@@ -8,7 +8,6 @@
 
 #include "coalesce.h"
 #include "core/transport/host_queue.h"
-#include "crypto/aes_gcm.h"
 #include "crypto/cipher.h"
 #include "group/group.h"
 #include "group/stats.h"
@@ -37,19 +36,6 @@ static struct paxos_peer_link *link_of(struct paxos_group *group, u64 nodes)
 	return rcu_dereference(group->peer[__ffs64(nodes)]);
 }
 
-static size_t encrypt_message(struct paxos_group *group, const struct paxos_outbox *ob,
-			      const struct paxos_out *out, u8 *buf, size_t length)
-{
-	const struct paxos_traffic_key *key = paxos_outbox_traffic_key(ob, out);
-
-	if (key && paxos_gcm_is_fast(key)) {
-		paxos_stats_add(group->stats, PAXOS_COUNTER_GCM_SENT, hweight64(out->to));
-		return paxos_traffic_seal(key, buf, length);
-	}
-	return paxos_cipher_seal(paxos_cipher_get(), paxos_keyring_sends(&group->core.keys),
-				 get_random_u64(), buf, length);
-}
-
 static size_t seal_message(struct paxos_group *group, struct paxos_scratch *scratch,
 			   const struct paxos_out *out, u8 *buf, size_t size)
 {
@@ -58,7 +44,8 @@ static size_t seal_message(struct paxos_group *group, struct paxos_scratch *scra
 
 	scratch->out_header.sequence++;
 	if (scratch->outbox.overhead && length && paxos_cipher_covers(out->msg.type))
-		return encrypt_message(group, &scratch->outbox, out, buf, length);
+		return paxos_cipher_seal(paxos_cipher_get(), paxos_keyring_sends(ring),
+					 get_random_u64(), buf, length);
 	if (length >= PAXOS_TAG_LONG && !(out->to & ~scratch->outbox.universal))
 		paxos_tag_seal_universal(ring, &scratch->subkeys, buf, length);
 	else if (length)

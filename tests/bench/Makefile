@@ -19,7 +19,7 @@ catchup := catchup/main.o load/clock.o load/node.o
 pause := pause/main.o load/clock.o load/etcd.o load/twin.o
 jetstream := jetstream/main.o $(shared)
 load := $(patsubst %.c,%.o,$(wildcard load/*.c))
-twin := $(patsubst %.c,%.o,$(wildcard twin/*.c)) port.o xxh64.o \
+twin := $(patsubst %.c,%.o,$(wildcard twin/*.c)) port.o \
 	$(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c))
 
 CPPFLAGS := -I$(CORE) -I$(UAPI) -I$(top)/userspace/lib -Iload -D_GNU_SOURCE
@@ -56,7 +56,7 @@ $(O)/obj/core/%.o: $(CORE)/%.c Makefile
 	@mkdir -p $(@D)
 	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 
-$(O)/obj/port.o $(O)/obj/xxh64.o: $(O)/obj/%.o: $(top)/userspace/port/%.c Makefile
+$(O)/obj/port.o: $(top)/userspace/port/port.c Makefile
 	@mkdir -p $(@D)
 	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 

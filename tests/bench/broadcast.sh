@@ -103,13 +103,8 @@ broadcast-long_run() {
 
 # nats_begin INTERVAL: NATS JetStream flushes so often. Its default is 2m.
 nats_begin() {
-	local priority=$unit_priority tls='' i
+	local priority=$unit_priority i
 
-	if [ "$joined_traffic" = encrypt ]; then
-		certificate peer 10.0.0.{1..3} || return
-		tls='tls { cert_file: "/tmp/peer.pem", key_file: "/tmp/peer.key",
-			ca_file: "/tmp/peer.pem" }'
-	fi
 	for i in 1 2 3; do
 		cat >"/tmp/nats.$i" <<-END
 			server_name: n$i
@@ -118,7 +113,6 @@ nats_begin() {
 			cluster {
 				name: bench
 				listen: 10.0.0.$i:6222
-				$tls
 				routes: [ "nats://10.0.0.1:6222", "nats://10.0.0.2:6222",
 					"nats://10.0.0.3:6222" ]
 			}

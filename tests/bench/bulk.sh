@@ -108,18 +108,12 @@ bulk_scenes() {
 	done
 }
 
-# The rows measure a disk that has only the journal and the store to write.
-bulk_keeps_no_values() {
-	! find /tmp/disk.* -name 'segment.*' -size +15k | grep . >&2
-}
-
 # bulk_row NAME app|kv|etcd SCENE...
 bulk_row() {
 	local system=$2 selected=("${@:3}") scenes=all floor_us rc=0
 	local -x MIXED=1 FREEZE=1
 
-	cached_us=20050 bulk_begin && latency_row "$1" bulk_scenes && bulk_keeps_no_values ||
-		rc=1
+	cached_us=20050 bulk_begin && latency_row "$1" bulk_scenes || rc=1
 	[ "$system" = etcd ] || joined_stop
 	latency_end
 	return $rc
@@ -131,14 +125,6 @@ bulk-append_run() {
 
 bulk-puts_run() {
 	bulk_row bulk-puts kv "${bulk_put_scenes[@]}"
-}
-
-bulk-append-plaintext_run() {
-	bulk_row bulk-append-plaintext app "${bulk_append_scenes[0]}"
-}
-
-bulk-puts-plaintext_run() {
-	bulk_row bulk-puts-plaintext kv "${bulk_put_scenes[0]}"
 }
 
 # The other scenes would take etcd many minutes.

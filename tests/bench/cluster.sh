@@ -39,42 +39,6 @@ at() {
 	pids+=($!)
 }
 
-# await COMMAND...: wait up to ten seconds for its success
-await() {
-	local tries
-
-	for ((tries = 0; tries < 50; tries++)); do
-		! "$@" || return 0
-		sleep 0.2
-	done
-	echo "timed out: $*" >&2
-	return 1
-}
-
-# has_traffic_keys NODES: each node has the key of each, and the module has one for its self-test
-has_traffic_keys() {
-	awk -v keys=$(($1 * $1 + 1)) '$1 == "name" { name = $3 }
-		$1 == "refcnt" && name == "gcm(aes)" { users += $3 - 1 }
-		END { exit users != keys }' /proc/crypto
-}
-
-# await_traffic_keys NODES: wait until the only group uses AES-GCM, if the CPU has AES. A sender
-# does so once the HELLOs that follow the installation have arrived.
-await_traffic_keys() {
-	grep -qw aes /proc/cpuinfo || return 0
-	await has_traffic_keys "$1" && sleep 0.1
-}
-
-# certificate NAME ADDRESS...: make /tmp/NAME.key and /tmp/NAME.pem, which is its own CA
-certificate() {
-	local addresses
-
-	printf -v addresses ',IP:%s' "${@:2}"
-	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" \
-		-addext "subjectAltName=${addresses#,}" -out "/tmp/$1.pem" -keyout "/tmp/$1.key" \
-		2>>/tmp/background
-}
-
 # groups NODES COUNT [OPTION...]: create and initialize the groups g1, g2 and so on. The variables
 # $auth and $store contain further options for "group add".
 auth='auth none'
@@ -95,8 +59,7 @@ groups() {
 	for ((g = 1; g <= count; g++)); do
 		echo "group init g$g timeout 30000"
 	done >/tmp/batch
-	paxosctl -n n1 -b /tmp/batch >&2 || return
-	[[ $auth != *' encrypt' ]] || await_traffic_keys "$n"
+	paxosctl -n n1 -b /tmp/batch >&2
 }
 
 # groups_end NODES COUNT

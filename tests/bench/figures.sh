@@ -25,8 +25,7 @@ kept_rows() {
 figures_begin() {
 	local option list
 
-	for option in NODES BYTES OUTSTANDING COUNT MTU CPU TRAFFIC KERNEL SHORT MAIN SCENES \
-		PROFILE; do
+	for option in NODES BYTES OUTSTANDING COUNT MTU CPU KERNEL SHORT MAIN SCENES PROFILE; do
 		[ -z "${!option:-}" ] || die "FIGURES=1 has the method of the manual: leave out $option"
 	done
 	kept=$out/figures.$(sources_sum) && mkdir -p "$out" && touch "$kept" || exit 1

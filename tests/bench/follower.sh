@@ -94,7 +94,7 @@ group_scenes() {
 
 # follower_group KIND: run the scenes of that kind on a new group
 follower_group() {
-	local joined_traffic=$joined_traffic rc=0
+	local joined_traffic=plaintext rc=0
 
 	[ "$1" != encrypt ] || joined_traffic=encrypt
 	[ "$1" != long ] || local -x VALUE_BYTES=4096

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# joined-*: the group that "cluster join" sets up, with a key, journals and the service. It has the
-# option "plaintext" unless $joined_traffic is "encrypt". The disks answer at once, and node 1
-# leads. NAME_run prints the row NAME.
+# joined-*: the group that "cluster join" sets up, with a key, journals and the service, but with
+# "plaintext". The disks answer at once, and node 1 leads. NAME_run prints the row NAME.
 
 joined_options=()	# for "cluster create"
+joined_traffic=plaintext	# or "encrypt"
 voters=(1 2 3)
 
 # joined_host NODE COMMAND...: run a command with the directories of a node
@@ -15,33 +15,10 @@ joined_host() {
 }
 
 joined_prepare() {
-	local options=("${joined_options[@]}")
-
-	[ "${joined_traffic:?}" = encrypt ] || options+=(plaintext)
 	network ${#voters[@]} "${MTU:?}" && disk_ms=0 disks_begin ${#voters[@]} &&
 		mkdir -p /tmp/joined &&
 		paxosctl cluster create g1 "${voters[@]/#/10.0.0.}" file /tmp/joined/hosts \
-			"${options[@]}" >&2
-}
-
-# joined_has_format_2: both superblocks of each journal have that version
-joined_has_format_2() {
-	local i block
-
-	for i in "${voters[@]}"; do
-		for block in 0 1; do
-			[ "$(dd if="/tmp/disk.$i/g1.journal" iflag=direct bs=4K skip=$block count=1 \
-				status=none | od -An -j 8 -N 4 -t u4 --endian big)" -eq 2 ] || return
-		done
-	done
-}
-
-# A new group begins with journals of format 1, and with ChaCha20.
-joined_settle() {
-	await joined_has_format_2 || return
-	[ "$joined_traffic" = encrypt ] || return 0
-	paxosctl -j -n n1 group show g1 | jq -e '.[0].encrypted' >&2 &&
-		await_traffic_keys ${#voters[@]}
+			"$joined_traffic" "${joined_options[@]}" >&2
 }
 
 joined_start() {
@@ -55,7 +32,6 @@ joined_start() {
 		sleep 1
 	done
 	sleep 2
-	joined_settle || return
 	[ -n "${any_leader:-}" ] || joined_lead
 }
 
@@ -103,11 +79,13 @@ joined_run() {
 	return $rc
 }
 
-# tests/bench/run takes the conditions from these names.
-for variant in '' -plaintext -qemu64 -plaintext-qemu64; do
-	eval "joined-append${variant}_run() { joined_run joined-append$variant 64 1 1500; }
-		joined-long${variant}_run() { joined_run joined-long$variant 4096 32 6000; }"
-done
+joined-append_run() {
+	joined_run joined-append 64 1 1500
+}
+
+joined-long_run() {
+	joined_run joined-long 4096 32 6000
+}
 
 # Each append also pays for the wake-ups and the heartbeats that a busy group saves.
 joined-paced_run() {

@@ -5,8 +5,8 @@
 
 # ROW FIGURE { <= | >= } LIMIT. ROW is a system, or SYSTEM,NODES,BYTES,OUTSTANDING[,CPU], where each
 # part may be ".*". FIGURE is "cost", the instructions per commit, or a jq expression without blanks.
-# Without CPU, a limit holds wherever the row runs. It lies a few percent from the measured figure,
-# so that only a regression fails: move it when the code gets faster.
+# Without CPU, a limit holds for both models. It lies a few percent from the measured figure, so
+# that only a regression fails: move it when the code gets faster.
 limits=(
 	'paxos-volatile,3,64,1		cost <= 37500'
 	'paxos-volatile,3,64,256	cost <= 5950'
@@ -42,24 +42,20 @@ limits=(
 	'level-locks-usual		cost <= 10800'
 	'level-locks-tenfold		cost <= 29000'
 	'level-locks-.*			.memory_each <= 4200'
-	'joined-append,.*avx2		cost <= 135000'
-	'joined-append-plaintext(-qemu64)?	cost <= 122000'
-	'joined-append-qemu64		cost <= 175000'
+	'joined-append			cost <= 122000'
 	'joined-paced			cost <= 218000'
 	'joined-flush			.commits_per_second >= 5600'
-	'joined-long,.*avx2		cost <= 160000'
-	'joined-long-plaintext,.*avx2	cost <= 107000'
-	'joined-long-plaintext-qemu64	cost <= 127000'
-	'joined-long-qemu64		cost <= 620000'
-	'joined-idle			.idle_instructions_per_second <= 4700000'
+	'joined-long			cost <= 146000'
+	'joined-long,.*avx2		cost <= 125500'
+	'joined-idle			.idle_instructions_per_second <= 4500000'
 	'joined-idle			.memory_a_node <= 3500000'
 	'joined-idle			.process_memory_a_node <= 1130000'
 	'kv-put				cost <= 220000'
 	'kv-puts			cost <= 62500'
 	'kv-paced			cost <= 320000'
 	'kv-range			cost <= 85000'
-	'secret-encrypt,3,64,1,.*avx2	cost <= 47000'
-	'secret-encrypt,3,4096,16,.*avx2	cost <= 113000'
+	'secret-encrypt,3,64,1,.*avx2	cost <= 72000'
+	'secret-encrypt,3,4096,16,.*avx2	cost <= 190000'
 	'catchup			.instructions_per_instance <= 2150'
 
 	# A/B is the figure of the row A, divided by that of B.
@@ -89,11 +85,11 @@ limits=(
 	'paxos-journal,.*,.*,256	.values_per_flush >= 50'
 
 	# Busy programs do not delay a commit, and neither does an empty pool. Times are in us.
-	'latency-joined			.scenes.quiet.median <= 300'
+	'latency-joined			.scenes.quiet.median <= 290'
 	'latency-joined			.scenes|([.[].p99]|max)/.quiet.p99 <= 1.5'
 	'latency-memory			.scenes.loops.p99/.scenes.quiet.p99 <= 1.5'
-	'secret-latency-encrypt		.scenes.loops.p99 <= 190'
-	'secret-latency-encrypt		.scenes.loops.median <= 146'
+	'secret-latency-encrypt		.scenes.loops.p99 <= 235'
+	'secret-latency-encrypt		.scenes.loops.median <= 162'
 	'latency-burst			.scenes.quiet.worst <= 7200'
 	'latency-cached			.scenes.remedy.p99/.scenes.quiet.p99 <= 1.5'
 	'pause-joined			.pauses_ms|.[length/2|floor] <= 50'
@@ -101,7 +97,7 @@ limits=(
 	'pause-(joined|kv)		.pauses_ms|min >= 35'	# or else the leader was not cut off
 	'pause-quick			.pauses_ms|.[length/2|floor] <= 7'
 	'latency-kv			.scenes.quiet.median <= 357'
-	'latency-kv			.scenes.quiet.p99 <= 505'
+	'latency-kv			.scenes.quiet.p99 <= 480'
 	'latency-kv			.scenes.loops.median <= 500'
 	'latency-kv			.scenes.loops.p99 <= 5000'
 	'latency-kv-rt			.scenes.loops.median <= 400'
@@ -159,32 +155,23 @@ limits=(
 	'clients-far			.scenes.put_1m.median <= 70000'
 
 	# Short calls pass lists, watches, snapshots and scrubs.
-	'mixed				.scenes.put_tls.median <= 2550'
-	'mixed-scrub			.scenes.put_tls.median <= 3250'
+	'mixed(-scrub)?			.scenes.put_tls.median <= 3250'
 	'mixed(-scrub)?			.scenes.event.median <= 4500'
 	'mixed(-scrub)?			.scenes.range_snapshot.median <= 600'
-	'mixed				.scenes.range_list.median <= 490'
-	'mixed-scrub			.scenes.range_list.median <= 450'
+	'mixed(-scrub)?			.scenes.range_list.median <= 450'
 	'mixed(-scrub)?			.scenes.range_cold.median <= 720'
 	'mixed(-scrub)?			.scenes.range_capped.median <= 700'
 	'mixed(-scrub)?			.scenes.list_warm.median <= 160000'
 	'mixed(-scrub)?			.scenes.list_cold.median <= 235000'
 	'mixed-scrub			.scrubbing >= 0.8'
 
-	# A short write passes a bulk writer, which keeps its rate. With encryption, the one CPU
-	# keeps that below its target, twice etcd's, so a second limit guards against regressions.
-	'bulk-append(-plaintext)?	[.scenes[].median]|max <= 100000'
-	'bulk-append(-plaintext)?	[.scenes[].p99]|max <= 160000'
+	# A short write passes a bulk writer, which keeps its rate.
+	'bulk-append			[.scenes[].median]|max <= 100000'
+	'bulk-append			[.scenes[].p99]|max <= 140000'
 	'bulk-append			[.scenes[].bulk_rate]|min >= 6800000'
-	'bulk-append			.scenes.leader.bulk_rate >= 16000000'
-	'bulk-append/bulk-puts-etcd	.scenes.leader.bulk_rate >= 2'
-	'bulk-append-plaintext		.scenes.leader.bulk_rate >= 17500000'
 	'bulk-puts			[.scenes[].median]|max <= 120000'
-	'bulk-puts(-plaintext)?		[.scenes[].p99]|max <= 280000'
+	'bulk-puts			[.scenes[].p99]|max <= 280000'
 	'bulk-puts			[.scenes[].bulk_rate]|min >= 6000000'
-	'bulk-puts-plaintext		.scenes.leader.median <= 110000'
-	'bulk-puts-plaintext		.scenes.leader.bulk_rate >= 11000000'
-	'bulk-puts/bulk-puts-etcd	.scenes.leader.bulk_rate >= 1'
 	'bulk-puts/bulk-puts-etcd	.scenes.leader.median <= 0.2'
 
 	# The replay of long values misses the log's rate, so its limit only guards against a

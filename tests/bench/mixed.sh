@@ -114,7 +114,8 @@ mixed_begin() {
 		--cert-file "${files[0]}" --key-file "${files[1]}"
 		--listen-client-http-urls "http://127.0.0.1:$etcd_http_port")
 
-	certificate server 127.0.0.1 || return
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=server \
+		-addext subjectAltName=IP:127.0.0.1 -out "${files[0]}" -keyout "${files[1]}" || return
 	if [ "$system" = etcd ]; then
 		latency_begin disks && GOMAXPROCS=4 etcd_begin 3 /tmp/disk.
 	else

@@ -104,30 +104,23 @@ tcp-no-offload_end() {
 }
 
 # etcd: the members keep their files in memory, and the program "load" runs at the leader's node.
-# The election timeout is long, because all members share one CPU. Where the joined group would
-# encrypt, the members use mutual TLS, for which Go picks AES-GCM if the CPU has AES.
+# The election timeout is long, because all members share one CPU.
 
 etcd_options=()
 
 etcd_begin() {
-	local n=$1 cluster='' priority=${priority:-${unit_priority:?}} scheme=http tls=() i
+	local n=$1 cluster='' priority=${priority:-${unit_priority:?}} i
 
-	if [ "${joined_traffic:?}" = encrypt ]; then
-		certificate peer 10.0.0.{1..5} || return
-		scheme=https
-		tls=(--peer-cert-file /tmp/peer.pem --peer-key-file /tmp/peer.key
-			--peer-trusted-ca-file /tmp/peer.pem --peer-client-cert-auth)
-	fi
 	for ((i = 1; i <= n; i++)); do
-		cluster+=,m$i=$scheme://10.0.0.$i:2380
+		cluster+=,m$i=http://10.0.0.$i:2380
 	done
 	for ((i = 1; i <= n; i++)); do
 		at $i etcd --name "m$i" --data-dir "${2:-/tmp/etcd.}$i/data" --logger zap \
 			--log-level error --log-outputs stderr \
 			--listen-client-urls http://127.0.0.1:2379 \
 			--advertise-client-urls "http://10.0.0.$i:2379" \
-			--listen-peer-urls "$scheme://10.0.0.$i:2380" "${tls[@]}" \
-			--initial-advertise-peer-urls "$scheme://10.0.0.$i:2380" \
+			--listen-peer-urls "http://10.0.0.$i:2380" \
+			--initial-advertise-peer-urls "http://10.0.0.$i:2380" \
 			--initial-cluster "${cluster#,}" --initial-cluster-state new \
 			--heartbeat-interval "${etcd_heartbeat:-200}" \
 			--election-timeout "${etcd_timeout:-5000}" "${etcd_options[@]}"

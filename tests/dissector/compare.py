@@ -159,17 +159,6 @@ def encrypted_message_shows_its_header_and_its_parts():
     assert short.problems == ['malformed'], short
 
 
-def message_with_a_traffic_key_shows_salt_and_hash():
-    first = next(message for message in messages if message.name == 'ACCEPT')
-    data = changed(first, 53, struct.pack('!BH', 6, len(first.data) + 24)) + bytes(range(24))
-    packet, = dissect([record(data)])
-    have = packet.messages[0]
-    assert not packet.problems and have['flags.gcm'] == ['1'] and 'cipher.nonce' not in have, packet
-    assert have['cipher.tag'] == ['x' + data[-32:-16].hex()], have
-    for name, number in zip(('salt', 'hash'), struct.unpack('!2Q', data[-16:])):
-        assert have[f'cipher.{name}'] == [str(number)], have
-
-
 def damaged_message_causes_no_lua_error():
     draw = random.Random(1)
     damaged = [changed(message, draw.randrange(52, min(len(message.data), 180)), draw.randbytes(2))
@@ -207,7 +196,6 @@ tests = [(type_has_its_fields_and_names, name) for name in names] + [
     (cut_message_shows_its_start, 'malformed'),
     (wrong_version_type_and_length_are_named,),
     (encrypted_message_shows_its_header_and_its_parts,),
-    (message_with_a_traffic_key_shows_salt_and_hash,),
     (damaged_message_causes_no_lua_error,),
     (other_port_is_recognised_and_other_protocol_is_not,),
     (filter_selects_and_summary_names_the_ballot,),

@@ -195,11 +195,6 @@ static void any_hello(struct paxos_msg *m)
 	FLAG(m->hello, encrypt);
 	show("state", m->hello.state = (u8)(draw() % (PAXOS_STATE_NON_VOTING + 1)));
 	NAMED(m->hello.key, "newest_key");
-	show("flags.traffic", m->hello.has_traffic = draw() & 1);
-	if (m->hello.has_traffic) {
-		ANY(m->hello, salt);
-		ANY(m->hello, installed);
-	}
 }
 
 static void any_init(struct paxos_msg *m)
@@ -423,7 +418,6 @@ static size_t any_message(u8 type, u8 *buf)
 	w->flags = draw() & 1 ? PAXOS_WIRE_HEADER_UNIVERSAL : 0;
 	show("flags.universal", !!w->flags);
 	show("flags.encrypted", 0);
-	show("flags.gcm", 0);
 	return length;
 }
 

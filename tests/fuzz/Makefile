@@ -23,8 +23,7 @@ CFLAGS := -std=gnu2x -g -O2 -Wall -Wextra -Werror -Wno-missing-field-initializer
 	$(shell pkg-config --cflags $(libs) libmnl jansson)
 LDLIBS := $(shell pkg-config --libs $(libs) libmnl jansson libseccomp)
 
-xxh64 := $(top)/userspace/port/xxh64.c
-port := $(top)/userspace/port/port.c $(xxh64)
+port := $(top)/userspace/port/port.c
 core := $(wildcard $(CORE)/*.c $(CORE)/*/*.c)
 headers := $(wildcard *.h $(top)/uapi/linux/*.h \
 	$(foreach dir,$(CORE) $(LIB) $(CTL),$(dir)/*.h $(dir)/*/*.h))
@@ -38,7 +37,7 @@ args := args.c kernel.c $(wildcard $(LIB)/*.c $(LIB)/*/*.c) \
 	$(filter-out %/stop.c %/guard.c %/lock/job.c %/program.c %/http.c %/service/service.c \
 		$(CTL)/cluster/% $(CTL)/backup/% $(CTL)/sandbox/%, \
 		$(wildcard $(CTL)/*.c $(CTL)/*/*.c)) \
-	$(CORE)/types/digest.c $(CORE)/types/quorum.c $(CORE)/journal/ring.c $(xxh64)
+	$(CORE)/types/digest.c $(CORE)/types/quorum.c $(CORE)/journal/ring.c
 config := config.c scratch.c $(O)/tool.a
 backup := backup.c scratch.c $(O)/tool.a
 socket := socket.c scratch.c $(O)/tool.a
@@ -48,7 +47,7 @@ tool := $(wildcard $(LIB)/*/*.c $(CTL)/util/*.c $(CTL)/config/*.c) $(CTL)/backup
 	$(CTL)/backup/kept.c \
 	$(wildcard $(CTL)/trim/*.c $(CTL)/peer/*.c $(CTL)/policy/*.c) \
 	$(addprefix $(CTL)/,service/answer.c service/transfer.c group/lead_move.c) \
-	$(addprefix $(CORE)/,types/digest.c types/quorum.c journal/ring.c) $(xxh64)
+	$(addprefix $(CORE)/,types/digest.c types/quorum.c journal/ring.c)
 
 KV := $(top)/userspace/kv
 include $(KV)/llhttp.mk

@@ -66,46 +66,13 @@ static void check_bytes(uint8_t *again, const uint8_t *data, size_t size)
 	fuzz_check(!memcmp(again, data, size));
 }
 
-/* XChaCha20-Poly1305 takes the place of AES-GCM, which libsodium has only on some CPUs. */
-static uint8_t traffic_bytes[PAXOS_KEY_LEN];
-
-static void encrypt_traffic(const struct paxos_traffic_key *key, uint8_t *buf, size_t len,
-			    const uint8_t nonce[PAXOS_GCM_NONCE])
-{
-	uint8_t padded[PAXOS_CIPHER_NONCE] = { };
-
-	(void)key;
-	paxos_cipher_get()->encrypt(buf, len, memcpy(padded, nonce, PAXOS_GCM_NONCE),
-				    traffic_bytes);
-}
-
-static const uint8_t *decrypt_traffic(const struct paxos_traffic_key *key, const uint8_t *buf,
-				      size_t len, const uint8_t nonce[PAXOS_GCM_NONCE])
-{
-	uint8_t padded[PAXOS_CIPHER_NONCE] = { };
-
-	(void)key;
-	return paxos_cipher_get()->decrypt(buf, len, memcpy(padded, nonce, PAXOS_GCM_NONCE),
-					   traffic_bytes);
-}
-
-/* All senders share one traffic key. Its salt is 0, so that many inputs name it. */
 static const struct paxos_keyring *keyring(void)
 {
-	static struct paxos_traffic_key traffic = {
-		.encrypt = encrypt_traffic,
-		.decrypt = decrypt_traffic,
-	};
 	static struct paxos_keyring ring;
 
-	if (ring.accepts)
-		return &ring;
-	paxos_key_make(&ring.key[0], (const uint8_t *)"the key of the fuzzer's messages");
+	if (!ring.accepts)
+		paxos_key_make(&ring.key[0], (const uint8_t *)"the key of the fuzzer's messages");
 	ring.accepts = 1;
-	traffic.origin.mark = ring.key[0].mark;
-	paxos_traffic_derive(&traffic, traffic_bytes, ring.key, 1, 1);
-	for (size_t i = 0; i < PAXOS_NODE_MAX; i++)
-		ring.traffic[i] = &traffic;
 	return &ring;
 }
 
@@ -125,11 +92,7 @@ static void check_encrypted(uint8_t *again, size_t length, const uint8_t *data, 
 	const size_t key = offsetof(struct paxos_wire_header, key), rest = key + sizeof(__be16);
 	const uint8_t *clear = again;
 
-	if (data[offsetof(struct paxos_wire_header, flags)] & PAXOS_WIRE_HEADER_GCM)
-		length = paxos_traffic_seal(keyring()->traffic[0], again, length);
-	else
-		length = paxos_cipher_seal(paxos_cipher_get(), keyring()->key, 0, again, length);
-	fuzz_check(length == size);
+	fuzz_check(paxos_cipher_seal(paxos_cipher_get(), keyring()->key, 0, again, length) == size);
 	fuzz_check(!paxos_cipher_open(paxos_cipher_get(), keyring(), &clear, size));
 	fuzz_check(!memcmp(clear, data, key));
 	fuzz_check(!memcmp(clear + rest, data + rest,
@@ -321,15 +284,12 @@ size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsi
 	w.type = (uint8_t)(1 + (w.type - 1u) % (__PAXOS_WIRE_MAX - 1));
 	w.length = htobe16((uint16_t)size);
 	w.sender = (uint8_t)(1 + (w.sender - 1u) % PAXOS_NODE_MAX);
-	w.flags &= PAXOS_WIRE_HEADER_UNIVERSAL | PAXOS_WIRE_HEADER_ENCRYPTED |
-		   PAXOS_WIRE_HEADER_GCM;
+	w.flags &= PAXOS_WIRE_HEADER_UNIVERSAL | PAXOS_WIRE_HEADER_ENCRYPTED;
 	if (!w.flags && size + PAXOS_WIRE_OVERHEAD <= max_size && fuzz_random(&random) % 16 == 0) {
 		memset(data + size, 0, PAXOS_WIRE_OVERHEAD);
 		size += PAXOS_WIRE_OVERHEAD;
 		w.length = htobe16((uint16_t)size);
 		w.flags = PAXOS_WIRE_HEADER_ENCRYPTED;
-		if (fuzz_random(&random) % 2)
-			w.flags |= PAXOS_WIRE_HEADER_GCM;
 	}
 	if (fuzz_random(&random) % 16 == 0)
 		size = make_bundle(data, size, max_size, &w);

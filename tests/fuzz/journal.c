@@ -1,35 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Fuzzes the journal of a single voter. The input is a program (see program.h). Its instructions
- * propose or learn values, trim the log, change the format, restart the node and damage the disk.
- * They also decide whether a write completes, fails, or is torn. A write is torn if only some of
- * its sectors reach the disk.
+ * propose values, trim the log, restart the node and damage the disk. They also decide whether a
+ * write completes, fails, or is torn. A write is torn if only some of its sectors reach the disk.
  *
  * If the disk is not damaged, the node must still have each chosen value after a restart. A batch
  * with false content and a correct checksum must not crash the node.
  */
-#include <stdalign.h>
-
 #include "fuzz.h"
 #include "journal/restore.h"
 #include "program.h"
-#include "replica/learner.h"
 #include "step.h"
 
 #define BLOCK		PAXOS_JOURNAL_BLOCK
 #define SECTOR		512
-#define LOG_SIZE	(2 << 20)
-#define BLOCKS		3072	/* the shortest journal for LOG_SIZE; it allows long batches */
+#define LOG_SIZE	(512 << 10)
+#define BLOCKS		1536	/* the shortest journal for LOG_SIZE */
 #define WINDOW		16
 #define OWNER		1
-#define BURST		32	/* most values that one instruction lets the node learn */
-
-enum client { PROPOSER = 1, STRANGER };
 
 enum what { PROPOSE, WRITE, TEAR, FAIL, RESTART, TRIM, FLIP, MISPLACE, UNREADABLE, FORGE, N_WHAT };
 
-static alignas(8) uint8_t blocks[BLOCKS][BLOCK], buf[PAXOS_BATCH_BYTES];
-static alignas(8) uint8_t long_buf[PAXOS_LONG_BYTES];
+static _Alignas(8) uint8_t blocks[BLOCKS][BLOCK], buf[PAXOS_BATCH_BYTES];
 static struct paxos_slot *dir[256];
 static struct paxos_proposal proposal;
 static struct paxos_journal journal;
@@ -43,7 +35,7 @@ static struct paxos_core core;
  * @bad: number of a block that cannot be read, 0 = none
  * @harmed: the disk was damaged, so the node may refuse to start from it, or may lose the last
  *	batch
- * @decided: highest decided prefix that must survive a crash
+ * @decided: highest decided prefix so far
  * @digest: digest of each chosen value, indexed by instance
  */
 static struct run {
@@ -52,7 +44,7 @@ static struct run {
 	uint64_t bad;
 	bool harmed;
 	uint64_t decided;
-	uint64_t digest[PROGRAM_MAX * BURST + 2];
+	uint64_t digest[PROGRAM_MAX + 2];
 } run;
 
 static uint8_t *touch(uint64_t block)
@@ -64,7 +56,7 @@ static uint8_t *touch(uint64_t block)
 
 static int disk_read(struct paxos_disk *disk, uint64_t block, uint32_t n, const uint8_t **bytes)
 {
-	fuzz_check(block + n <= disk->blocks && n <= PAXOS_JOURNAL_LONG);
+	fuzz_check(block + n <= disk->blocks && n <= PAXOS_JOURNAL_BATCH);
 	*bytes = blocks[block];
 	return run.bad && run.bad - block < n ? -EIO : 0;
 }
@@ -74,7 +66,7 @@ static int disk_write(struct paxos_disk *disk, uint64_t block, uint32_t n)
 	(void)disk;
 	run.last = block;
 	while (n--)
-		memcpy(touch(block + n), journal.buf + n * BLOCK, BLOCK);
+		memcpy(touch(block + n), buf + n * BLOCK, BLOCK);
 	return 0;
 }
 
@@ -106,12 +98,8 @@ static void step(struct paxos_event ev)
 		paxos_outbox_release(&ob);
 	} while (ev.more);
 	while (!run.harmed && run.decided < core.log.prefix) {
-		const struct paxos_slot *slot = paxos_log_find(&core.log, run.decided + 1);
-
-		/* A learned value may be lost until it is saved. */
-		if (run.decided >= core.saved && !(slot && slot->vval))
-			break;
-		run.digest[++run.decided] = slot ? slot->chosen->id.digest : 0;
+		run.decided++;
+		run.digest[run.decided] = paxos_log_find(&core.log, run.decided)->chosen->id.digest;
 	}
 }
 
@@ -136,13 +124,9 @@ static void check_values(void)
 
 	for (s = core.log.trim + 1; s <= run.decided && !run.harmed; s++) {
 		const struct paxos_slot *slot = paxos_log_find(&core.log, s);
-		struct paxos_value *value;
 
-		fuzz_check(slot);
-		value = slot->chosen && slot->chosen->id.client == STRANGER ? slot->chosen :
-									      slot->vval;
-		fuzz_check(value && value->id.digest == run.digest[s]);
-		fuzz_check(paxos_value_is_intact(value, core.descent.origin));
+		fuzz_check(slot && slot->vval && slot->vval->id.digest == run.digest[s]);
+		fuzz_check(paxos_value_is_intact(slot->vval, core.descent.origin));
 	}
 }
 
@@ -176,7 +160,7 @@ static void forge(const struct program_op *op)
 {
 	const uint32_t at = (op->a & 1 ? journal.node : 0) + (op->a & 2) * 128 + op->b;
 
-	journal.buf[at] = op->c;
+	buf[at] = op->c;
 	run.harmed = true;
 }
 
@@ -186,12 +170,9 @@ static bool write_once(enum what what, const struct program_op *op)
 	uint32_t seed = op->b, n, at;
 	struct paxos_event ev;
 	uint64_t block;
-	bool is_long;
 
 	if (journal.failed)
 		return true;
-	if (op->f & 1)
-		core.journal_version = PAXOS_JOURNAL_LATEST;
 	while (!paxos_journal_fill(&journal, &core))
 		;
 	if (what == FORGE)
@@ -204,49 +185,12 @@ static bool write_once(enum what what, const struct program_op *op)
 		disk_write(NULL, block, n);
 	for (at = 0; at < n * BLOCK; at += SECTOR)
 		if (fuzz_random(&seed) % 255 < op->c)
-			memcpy(touch(block + at / BLOCK) + at % BLOCK, journal.buf + at, SECTOR);
+			memcpy(touch(block + at / BLOCK) + at % BLOCK, buf + at, SECTOR);
 	if (what == TEAR)
 		return false;
 	paxos_journal_done(&journal, what == FAIL ? -EIO : 0, 0, &ev);
 	step(ev);
-	is_long = paxos_journal_wants_long(&journal);
-	if (is_long != journal.has_long_buf)
-		paxos_journal_set_buffer(&journal, is_long ? long_buf : buf, is_long);
 	return what != FORGE;
-}
-
-static struct paxos_value *make_value(enum client client, uint64_t s, uint32_t length, uint8_t byte)
-{
-	static uint8_t bytes[PAXOS_VALUE_MAX];
-	struct paxos_value *value = paxos_value_alloc(&pool, length, PAXOS_KIND_VALUE, NULL);
-
-	if (!value)
-		return NULL;
-	paxos_value_write(value, 0, memset(bytes, byte, length), length);
-	value->id = (struct paxos_vid){ client, s, paxos_value_digest(value, core.descent.origin) };
-	return value;
-}
-
-/* Learn values without a vote, so that many wait for one write. */
-static void learn(const struct program_op *op)
-{
-	static struct paxos_outbox ob;
-	enum paxos_reason reason;
-	struct paxos_value *value;
-	struct paxos_slot *slot;
-	int n = op->a % BURST + 1;
-
-	while (n-- && paxos_core_has_identity(&core) && core.log.top <= core.log.prefix) {
-		slot = paxos_log_slot(&core.log, core.log.prefix + 1, &reason);
-		value = slot ? make_value(STRANGER, slot->instance, op->b * 128U, op->d) : NULL;
-		if (!value)
-			return;
-		paxos_outbox_init(&ob);
-		paxos_learner_chosen(&core, slot, value, &ob);
-		paxos_outbox_release(&ob);
-		paxos_value_put(value);
-		step((struct paxos_event){ .type = PAXOS_EVENT_TICK });
-	}
 }
 
 /*
@@ -270,9 +214,11 @@ static void propose(const struct program_op *op)
 	});
 	write_once(WRITE, op);
 	slot = paxos_log_find(&core.log, s);
-	value = make_value(PROPOSER, s, length, op->d);
+	value = paxos_value_alloc(&pool, length, PAXOS_KIND_VALUE, NULL);
 	if (!value)
 		return;
+	paxos_value_write(value, 0, memset(buf, op->d, length), length);
+	value->id = (struct paxos_vid){ 1, s, paxos_value_digest(value, core.descent.origin) };
 	step((struct paxos_event){
 		.type = PAXOS_EVENT_ACCEPT,
 		.accept = { OWNER, proposal.ballot, s, slot && slot->vval ? slot->vval : value },
@@ -285,14 +231,11 @@ static bool run_op(const struct program_op *op)
 {
 	/* Turn half of all instructions into PROPOSE or WRITE, so that the log grows. */
 	const enum what what = op->what & 128 ? op->what % 2 : op->what % N_WHAT;
-	const uint64_t block = (run.last + op->f / 2 + BLOCKS - op->a % 16) % BLOCKS;
+	const uint64_t block = (run.last + BLOCKS - op->a % 16) % BLOCKS;
 
 	switch (what) {
 	case PROPOSE:
-		if (op->f & 2)
-			learn(op);
-		else
-			propose(op);
+		propose(op);
 		return true;
 	case RESTART:
 		return false;
@@ -335,8 +278,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	paxos_ring_make(&journal.ring, id, BLOCKS);
 	/* Begin near the end of the ring, so that short programs wrap around. */
 	journal.ring.tail.place = journal.ring.blocks - PAXOS_JOURNAL_BATCH - data[0] % 32;
-	journal.ring.tail.place -= data[2];
-	journal.buf = buf;
 	disk_write(NULL, paxos_ring_write_super(&journal.ring, buf), 1);
 	up = start(data[1]);
 	for (i = 1; up && i < size / sizeof(op) && i <= PROGRAM_MAX; i++) {

@@ -213,13 +213,6 @@ enum paxosnl_status paxosnl_log_journaled(struct paxosnl_log *log, uint64_t *ins
 	return PAXOSNL_OK;
 }
 
-enum paxosnl_status paxosnl_log_budget(struct paxosnl_log *log, uint32_t *bytes, uint32_t *extra)
-{
-	*extra = log->instance % 2 * MIB;
-	*bytes = *extra + 512 * KIB;
-	return PAXOSNL_OK;
-}
-
 enum paxosnl_status paxosnl_log_pause(struct paxosnl_log *log, bool paused)
 {
 	return PAXOSNL_OK;

@@ -377,32 +377,6 @@ static void parked_values_wait_until_a_slow_disk_writes_again(struct kunit *test
 	end_stall(c, FIT + 5);
 }
 
-static void pause_is_longer_between_long_batches(struct kunit *test)
-{
-	struct paxos_core *core = &cluster_voter(test, 1, 3)->core;
-
-	core->write_ms = 100;
-	core->submissions.admission.disk.extra = 1;
-	paxos_admission_pause(core);
-	KUNIT_EXPECT_EQ(test, core->submissions.admission.resumes_at, core->now + 9);
-}
-
-static void no_sample_begins_in_a_pause(struct kunit *test)
-{
-	struct cluster *c = new_stalled_group(test, 2);
-	struct paxos_admission *a = &cluster_core(c, 2)->submissions.admission;
-
-	submit_all(c, BULK, FIT / 2, LONG);
-	a->sample.timed = NULL;
-	a->resumes_at = c->now + 3;
-	submit_all(c, OTHER, 1, LONG);
-	KUNIT_EXPECT_NULL(test, a->sample.timed);
-	cluster_pass(c, 3);
-	KUNIT_ASSERT_NOT_NULL(test, a->sample.timed);
-	KUNIT_EXPECT_EQ(test, a->sample.timed->owner, OTHER);
-	end_stall(c, FIT / 2 + 1);
-}
-
 static void parked_values_do_not_wait_for_a_fast_disk(struct kunit *test)
 {
 	struct cluster *c = new_stalled_group(test, 2);
@@ -523,183 +497,6 @@ static void budget_follows_what_the_whole_group_has_in_flight(struct kunit *test
 	KUNIT_EXPECT_EQ(test, adapt(core, base, base, base, 30000), CLUSTER_WINDOW_BYTES);
 }
 
-#define BATCH	(PAXOS_JOURNAL_BATCH * PAXOS_JOURNAL_BLOCK)
-#define LONGEST	(PAXOS_JOURNAL_LONG * PAXOS_JOURNAL_BLOCK)
-
-/**
- * struct load - a bulk writer that uses the whole budget
- * @flush_us: time of a flush; the disks transfer 50 MB/s
- * @longest: see &paxos_durable.longest
- * @is_short: the values have at most PAXOS_INLINE_MAX bytes
- */
-struct load {
-	u32 flush_us;
-	u32 longest;
-	bool is_short;
-};
-
-static struct paxos_core *new_writer(struct kunit *test, u64 log_size)
-{
-	struct paxos_core *core = &cluster_voter(test, 1, 3)->core;
-
-	core->log.window_bytes = 8 << 20;
-	paxos_pool_set_limit(core->log.pool, log_size);
-	core->awaited = core->durable + 1;
-	core->flush_ns = core->now_ns;
-	return core;
-}
-
-static void write_batch(struct paxos_core *core, const struct load *load, u32 bytes)
-{
-	const u32 us = load->flush_us + bytes / 50;
-	const struct paxos_durable d = {
-		.ms = us / 1000, .bytes = bytes, .longest = load->longest,
-	};
-
-	core->now_ns += 1000ULL * us;
-	paxos_admission_measure_disk(core, &d);
-}
-
-/* Take @n samples, in each of which the budget passes the disks in two writes. Returns the last. */
-static u32 run_load(struct paxos_core *core, const struct load *load, u32 n)
-{
-	struct paxos_admission *a = &core->submissions.admission;
-
-	while (n--) {
-		const u32 bytes = paxos_admission_budget(core);
-
-		write_batch(core, load, bytes / 2);
-		write_batch(core, load, bytes / 2);
-		a->sample = (struct paxos_admission_sample){
-			.begun_ns = core->now_ns - 1000ULL * (2 * load->flush_us + bytes / 50),
-			.decided = bytes, .bulk = load->is_short ? 0 : bytes, .admitted = bytes,
-		};
-		paxos_admission_adapt(core, 0);
-	}
-	return paxos_admission_budget(core);
-}
-
-/* In two flushes of 20 ms, the disk could transfer 2 MB. */
-static void budget_rises_slowly_until_the_disk_transfers_half_of_the_time(struct kunit *test)
-{
-	const struct load load = { .flush_us = 20000, .longest = LONGEST };
-	struct paxos_core *core = new_writer(test, 64 << 20);
-
-	KUNIT_EXPECT_LT(test, run_load(core, &load, 1), PAXOS_ADMISSION_BASE * 5 / 4);
-	KUNIT_EXPECT_GT(test, run_load(core, &load, 20), 2000000);
-	KUNIT_EXPECT_LT(test, run_load(core, &load, 100), 2500000);
-	KUNIT_EXPECT_GT(test, paxos_admission_extra(core), 2000000 - PAXOS_ADMISSION_BASE);
-}
-
-static void budget_stays_without_long_batches_or_long_values(struct kunit *test)
-{
-	static const struct load loads[] = {
-		{ .flush_us = 20000 },
-		{ .flush_us = 20000, .longest = BATCH },
-		{ .flush_us = 20000, .longest = LONGEST, .is_short = true },
-	};
-	u32 i;
-
-	for (i = 0; i < ARRAY_SIZE(loads); i++) {
-		struct paxos_core *core = new_writer(test, 64 << 20);
-
-		KUNIT_EXPECT_LT(test, run_load(core, &loads[i], 50), PAXOS_ADMISSION_BASE * 9 / 8);
-		KUNIT_EXPECT_EQ(test, paxos_admission_extra(core), 0);
-	}
-}
-
-static void budget_stays_near_two_batches_and_leaves_room_in_the_log(struct kunit *test)
-{
-	struct load load = { .flush_us = 20000, .longest = 2 * BATCH };
-	struct paxos_core *core;
-
-	KUNIT_EXPECT_LT(test, run_load(new_writer(test, 64 << 20), &load, 50), 2 * load.longest);
-	load.longest = LONGEST;
-	core = new_writer(test, 16 << 20);
-	KUNIT_EXPECT_GT(test, run_load(core, &load, 50), 1 << 20);
-	KUNIT_EXPECT_LT(test, paxos_admission_budget(core), (1 << 20) * 9 / 8);
-	core->log.pool->used += 15 << 20;
-	KUNIT_EXPECT_LT(test, run_load(core, &load, 20), PAXOS_ADMISSION_BASE * 9 / 8);
-	KUNIT_EXPECT_GE(test, paxos_admission_budget(core), PAXOS_ADMISSION_BASE);
-	core->log.pool->used -= 15 << 20;
-	KUNIT_EXPECT_EQ(test, paxos_admission_extra(core), 0);
-}
-
-/* A quorum decides the base in 13 ms, while this node's disk needs 80 ms for a write. */
-static void slow_own_disk_does_not_raise_the_budget_for_a_fast_quorum(struct kunit *test)
-{
-	const struct load own = { .flush_us = 40000, .longest = LONGEST };
-	struct paxos_core *core = new_writer(test, 64 << 20);
-	const u32 base = PAXOS_ADMISSION_BASE;
-
-	write_batch(core, &own, BATCH);
-	write_batch(core, &own, 2000000);
-	write_batch(core, &own, 2000000);
-	core->submissions.admission.sample = (struct paxos_admission_sample){
-		.begun_ns = core->now_ns - 13000000,
-		.decided = base, .bulk = base, .admitted = base,
-	};
-	paxos_admission_adapt(core, 0);
-	KUNIT_EXPECT_EQ(test, paxos_admission_extra(core), 0);
-}
-
-static void budget_falls_when_a_bulk_load_tapers_off(struct kunit *test)
-{
-	const struct load load = { .flush_us = 20000, .longest = LONGEST };
-	struct paxos_core *core = new_writer(test, 64 << 20);
-	const u32 light = 100000;
-	int i;
-
-	KUNIT_ASSERT_GT(test, run_load(core, &load, 30), 2000000);
-	for (i = 0; i < 20; i++) {
-		write_batch(core, &load, light);
-		core->submissions.admission.sample = (struct paxos_admission_sample){
-			.begun_ns = core->now_ns - 44000000,
-			.decided = light, .bulk = light, .admitted = light,
-		};
-		paxos_admission_adapt(core, 0);
-	}
-	KUNIT_EXPECT_LT(test, paxos_admission_budget(core), PAXOS_ADMISSION_BASE * 3 / 2);
-}
-
-static void stalled_short_write_does_not_raise_the_budget(struct kunit *test)
-{
-	const struct load load = { .flush_us = 20000, .longest = LONGEST };
-	const struct load stall = { .flush_us = 500000, .longest = LONGEST };
-	struct paxos_core *core = new_writer(test, 64 << 20);
-
-	run_load(core, &load, 20);
-	write_batch(core, &stall, 0);
-	KUNIT_EXPECT_LT(test, run_load(core, &load, 50), 2500000);
-}
-
-static void end_of_a_bulk_load_takes_the_extra_back(struct kunit *test)
-{
-	const struct load load = { .flush_us = 20000, .longest = LONGEST };
-	struct cluster *c = new_stalled_group(test, 2);
-	struct paxos_core *core = cluster_core(c, 2);
-
-	paxos_pool_set_limit(core->log.pool, 64 << 20);
-	core->awaited = core->durable + 1;
-	KUNIT_EXPECT_GT(test, run_load(core, &load, 20), PAXOS_ADMISSION_BASE * 3 / 2);
-	core->awaited = core->durable;
-	end_writes(c, 20);
-	KUNIT_EXPECT_LT(test, paxos_admission_budget(core), PAXOS_ADMISSION_BASE * 5 / 4);
-	KUNIT_EXPECT_EQ(test, paxos_admission_extra(core), 0);
-}
-
-static void only_long_values_count_as_bulk(struct kunit *test)
-{
-	struct cluster *c = cluster_new_group(test, 3);
-	struct paxos_core *core = cluster_core(c, 2);
-
-	submit_all(c, OTHER, 1, PAXOS_INLINE_MAX);
-	submit_all(c, BULK, 1, PAXOS_INLINE_MAX + 1);
-	paxos_admission_begin_sample(core, core->submissions.youngest);
-	decide_all(c, 2);
-	KUNIT_EXPECT_EQ(test, core->submissions.admission.sample.bulk, PAXOS_INLINE_MAX + 1);
-}
-
 static void set_path(struct paxos_core *core, u8 node, u16 trip_ms, u32 flush_us)
 {
 	struct paxos_peer *peer = paxos_core_peer(core, node);
@@ -741,8 +538,6 @@ static struct kunit_case admission_cases[] = {
 	KUNIT_CASE(restarted_owner_takes_over_its_values_in_flight),
 	KUNIT_CASE(refused_request_takes_over_no_value),
 	KUNIT_CASE(parked_values_wait_until_a_slow_disk_writes_again),
-	KUNIT_CASE(pause_is_longer_between_long_batches),
-	KUNIT_CASE(no_sample_begins_in_a_pause),
 	KUNIT_CASE(parked_values_do_not_wait_for_a_fast_disk),
 	KUNIT_CASE(parked_value_that_is_decided_ends),
 	KUNIT_CASE(full_window_refuses_only_the_bulk_writer),
@@ -750,14 +545,6 @@ static struct kunit_case admission_cases[] = {
 	KUNIT_CASE(leader_parks_more_than_a_follower_takes),
 	KUNIT_CASE(backlog_leaves_pages_for_its_slots),
 	KUNIT_CASE(budget_follows_what_the_whole_group_has_in_flight),
-	KUNIT_CASE(budget_rises_slowly_until_the_disk_transfers_half_of_the_time),
-	KUNIT_CASE(budget_stays_without_long_batches_or_long_values),
-	KUNIT_CASE(budget_stays_near_two_batches_and_leaves_room_in_the_log),
-	KUNIT_CASE(slow_own_disk_does_not_raise_the_budget_for_a_fast_quorum),
-	KUNIT_CASE(budget_falls_when_a_bulk_load_tapers_off),
-	KUNIT_CASE(stalled_short_write_does_not_raise_the_budget),
-	KUNIT_CASE(end_of_a_bulk_load_takes_the_extra_back),
-	KUNIT_CASE(only_long_values_count_as_bulk),
 	KUNIT_CASE(only_the_paths_of_the_fastest_quorum_count),
 	{}
 };

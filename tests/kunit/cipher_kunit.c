@@ -35,18 +35,6 @@ static const u8 example[] = {
 	0xcd, 0xbb, 0x6b, 0x44, 0x77, 0x03, 0xb4, 0x1a,
 };
 
-/* The cipher's key and the nonce for the same message with a traffic key, from the same page. */
-static const u8 example_gcm[PAXOS_KEY_LEN + PAXOS_GCM_NONCE] = {
-	0xfc, 0xc9, 0x9d, 0x82, 0x0d, 0xf3, 0xa6, 0x25,
-	0xd7, 0xf7, 0x0c, 0x21, 0xd1, 0x04, 0x00, 0xaf,
-	0x4b, 0x41, 0xca, 0x76, 0x8c, 0xf4, 0x6d, 0x3d,
-	0x69, 0xf5, 0x80, 0x0a, 0x77, 0x7c, 0xb6, 0xf5,
-	0x00, 0x00, 0x00, 0x2a, 0xad, 0x65, 0xbf, 0x8f,
-	0x21, 0x87, 0xe9, 0x82,
-};
-
-#define SALT	0x4041424344454647ULL
-#define GCM_BIT	(8 * offsetof(struct paxos_wire_header, flags) + 2)
 #define PLAIN	(sizeof(example) - PAXOS_WIRE_OVERHEAD)
 #define VALUE	0x98	/* offset of "hello" */
 
@@ -98,14 +86,6 @@ static void example_matches_the_documentation(struct kunit *test)
 	KUNIT_EXPECT_MEMEQ(test, seal(bed, 1), example, sizeof(example));
 }
 
-/* Bytes 2 and 3 name the group's key. */
-static enum paxos_reason refusal_of_bit(size_t bit, bool names_traffic_key)
-{
-	if (bit / 16 == 1)
-		return PAXOS_REASON_AUTH;
-	return names_traffic_key ? PAXOS_REASON_INCARNATION : PAXOS_REASON_TAG;
-}
-
 static void changed_short_or_foreign_message_is_refused(struct kunit *test)
 {
 	struct bed *bed = new_bed(test);
@@ -116,7 +96,7 @@ static void changed_short_or_foreign_message_is_refused(struct kunit *test)
 		memcpy(bytes, example, sizeof(example));
 		bytes[i / 8] ^= 1 << i % 8;
 		KUNIT_ASSERT_EQ(test, open_bytes(bed, bytes, sizeof(example)),
-				refusal_of_bit(i, i == GCM_BIT));
+				i / 16 == 1 ? PAXOS_REASON_AUTH : PAXOS_REASON_TAG);
 	}
 	KUNIT_EXPECT_EQ(test, open_bytes(bed, example, PAXOS_WIRE_FRAME + PAXOS_WIRE_OVERHEAD - 1),
 			PAXOS_REASON_SHORT);
@@ -154,112 +134,6 @@ static void each_bit_and_the_random_number_change_the_nonce(struct kunit *test)
 		bed->plain[i / 8] ^= 1 << i % 8;
 		KUNIT_ASSERT_FALSE_MSG(test, share_half_a_nonce(seal(bed, 1), example),
 				       "bit %zu", i);
-		bed->plain[i / 8] ^= 1 << i % 8;
-	}
-}
-
-/* Give the bed the traffic key of the example's sender. */
-static struct cluster_traffic_key *add_traffic_key(struct kunit *test, struct bed *bed)
-{
-	struct cluster_traffic_key *k = cluster_traffic_key(test);
-	struct paxos_traffic_origin *origin = &k->key.origin;
-
-	origin->salt = SALT;
-	origin->mark = bed->ring.key[0].mark;
-	origin->boot = 1;
-	memcpy(origin->incarnation, example + offsetof(struct paxos_wire_header, incarnation),
-	       PAXOS_ID_BYTES);
-	paxos_traffic_derive(&k->key, k->bytes, &bed->ring.key[0], 7, 2);
-	bed->ring.traffic[1] = &k->key;
-	return k;
-}
-
-static u8 *seal_traffic(struct bed *bed)
-{
-	memcpy(bed->bytes, bed->plain, PLAIN);
-	paxos_traffic_seal(bed->ring.traffic[1], bed->bytes, PLAIN);
-	return bed->bytes;
-}
-
-/* In place of a cipher: write the nonce at the start of the body. */
-static void show_nonce(const struct paxos_traffic_key *key, u8 *buf, size_t len,
-		       const u8 nonce[PAXOS_GCM_NONCE])
-{
-	(void)key;
-	(void)len;
-	memcpy(buf + sizeof(struct paxos_wire_header), nonce, PAXOS_GCM_NONCE);
-}
-
-static void traffic_key_and_nonce_match_the_documentation(struct kunit *test)
-{
-	struct bed *bed = new_bed(test);
-	struct cluster_traffic_key *k = add_traffic_key(test, bed);
-	const u8 *end = bed->bytes + sizeof(example);
-	const __be64 salt = cpu_to_be64(SALT);
-
-	KUNIT_EXPECT_MEMEQ(test, k->bytes, example_gcm, PAXOS_KEY_LEN);
-	k->key.encrypt = show_nonce;
-	KUNIT_EXPECT_MEMEQ(test, seal_traffic(bed) + sizeof(struct paxos_wire_header),
-			   example_gcm + PAXOS_KEY_LEN, PAXOS_GCM_NONCE);
-	KUNIT_EXPECT_MEMEQ(test, end - 16, &salt, 8);
-	KUNIT_EXPECT_MEMEQ(test, end - 8, example_gcm + sizeof(example_gcm) - 8, 8);
-}
-
-static void each_changed_bit_under_a_traffic_key_is_refused(struct kunit *test)
-{
-	const size_t salt = sizeof(example) - PAXOS_WIRE_NONCE;
-	struct bed *bed = new_bed(test);
-	enum paxos_reason reason;
-	u8 *bytes, sender;
-	u32 group;
-	size_t i;
-
-	add_traffic_key(test, bed);
-	bytes = seal_traffic(bed);
-	KUNIT_ASSERT_EQ(test, open_bytes(bed, bytes, sizeof(example)), PAXOS_REASON_OK);
-	for (i = 0; i < 8 * sizeof(example); i++) {
-		const bool other_key = i / 8 == 1 || i / 64 == salt / 8;
-
-		bytes[i / 8] ^= 1 << i % 8;
-		reason = paxos_wire_peek(bytes, sizeof(example), &group, &sender);
-		if (reason == PAXOS_REASON_OK)
-			KUNIT_ASSERT_EQ_MSG(test, open_bytes(bed, bytes, sizeof(example)),
-					    refusal_of_bit(i, other_key), "bit %zu", i);
-		bytes[i / 8] ^= 1 << i % 8;
-	}
-	KUNIT_EXPECT_EQ(test, open_bytes(bed, bytes, PAXOS_WIRE_FRAME + PAXOS_WIRE_OVERHEAD - 1),
-			PAXOS_REASON_SHORT);
-}
-
-/* A host that was locked out has the old traffic key, and sees the id of the group's new key. */
-static void traffic_key_of_a_replaced_group_key_is_refused(struct kunit *test)
-{
-	static const u8 secret[PAXOS_KEY_LEN] = { 9 };
-	struct bed *bed = new_bed(test);
-	struct cluster_traffic_key *k = add_traffic_key(test, bed);
-
-	paxos_key_make(&bed->ring.key[0], secret);
-	KUNIT_EXPECT_EQ(test, open_bytes(bed, seal_traffic(bed), sizeof(example)),
-			PAXOS_REASON_AUTH);
-	k->key.id = bed->ring.key[0].id;
-	KUNIT_EXPECT_EQ(test, open_bytes(bed, seal_traffic(bed), sizeof(example)),
-			PAXOS_REASON_INCARNATION);
-}
-
-static void each_bit_changes_the_hash_in_the_nonce(struct kunit *test)
-{
-	const size_t type = offsetof(struct paxos_wire_header, type);
-	const size_t hash = sizeof(struct paxos_wire_header) + PAXOS_GCM_NONCE - 8;
-	struct bed *bed = new_bed(test);
-	size_t i;
-
-	add_traffic_key(test, bed)->key.encrypt = show_nonce;
-	for (i = 0; i < 8 * (PLAIN - PAXOS_WIRE_TAG); i++) {
-		if (i / 16 == 1 || (i / 8 > type && i / 8 < type + 4))
-			continue;
-		bed->plain[i / 8] ^= 1 << i % 8;
-		KUNIT_ASSERT_MEMNEQ_MSG(test, seal_traffic(bed) + hash,
-					example_gcm + sizeof(example_gcm) - 8, 8, "bit %zu", i);
 		bed->plain[i / 8] ^= 1 << i % 8;
 	}
 }
@@ -782,10 +656,6 @@ static struct kunit_case cipher_cases[] = {
 	KUNIT_CASE(changed_short_or_foreign_message_is_refused),
 	KUNIT_CASE(node_without_the_cipher_refuses_the_message),
 	KUNIT_CASE(each_bit_and_the_random_number_change_the_nonce),
-	KUNIT_CASE(traffic_key_and_nonce_match_the_documentation),
-	KUNIT_CASE(each_changed_bit_under_a_traffic_key_is_refused),
-	KUNIT_CASE(traffic_key_of_a_replaced_group_key_is_refused),
-	KUNIT_CASE(each_bit_changes_the_hash_in_the_nonce),
 	KUNIT_CASE(clones_with_equal_generators_share_no_nonce),
 	KUNIT_CASE(hosts_change_one_by_one_and_back),
 	KUNIT_CASE(lost_hello_is_repeated_before_an_election),

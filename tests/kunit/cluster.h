@@ -12,7 +12,6 @@
 #include "core/leader/leader.h"
 #include "core/leader/quiesce.h"
 #include "core/member/bootstrap.h"
-#include "core/member/traffic.h"
 #include "core/replica/acceptor.h"
 #include "core/replica/catchup.h"
 #include "core/replica/fragment.h"
@@ -36,21 +35,6 @@
 #define CLUSTER_NODES		5
 #define CLUSTER_KEPT		64
 #define CLUSTER_LOGGED		256
-
-/* The bit for the datagrams of one node to another. */
-#define CLUSTER_LINK(from, to)	BIT_ULL(8 * (from) + (to))
-
-/**
- * struct cluster_traffic_key - a traffic key that needs no AES in the CPU or the kernel
- * @key: the part that the core knows
- * @cipher: takes the place of AES-GCM
- * @bytes: the key of the cipher
- */
-struct cluster_traffic_key {
-	struct paxos_traffic_key key;
-	const struct paxos_cipher *cipher;
-	u8 bytes[PAXOS_KEY_LEN];
-};
 
 /**
  * struct cluster_proposer - Basic Paxos, as a program in userspace runs it
@@ -90,7 +74,6 @@ struct cluster_proposer {
  * @value: values that the test made; the node holds a reference to each until the test ends
  * @n_values: number of values in @value
  * @starved: do not refill the pool
- * @keys_fail: there is no memory for new traffic keys
  * @unlimited: every step finds the largest window in each flow, so that a test without a network
  *	need not answer probes
  * @queued: datagrams that the host still holds, by node id - 1; may be NULL
@@ -100,7 +83,6 @@ struct cluster_proposer {
  * @grant_end: why the last grant ended, as reported in a note, 0 = no such note
  * @promised: ballot that the node has promised for all instances; no step may lower it
  * @sequence: sequence number of the node's last datagram
- * @keyed_at: value of @sequence when the node got its traffic key
  * @proposer: state of the simulated program that proposes at this node
  * @done: completed submissions, in order
  * @n_done: number of submissions in @done
@@ -116,7 +98,6 @@ struct cluster_node {
 	struct paxos_value *value[CLUSTER_KEPT];
 	u32 n_values;
 	bool starved;
-	bool keys_fail;
 	bool unlimited;
 	const u32 *queued;
 	bool down;
@@ -125,7 +106,6 @@ struct cluster_node {
 	u8 grant_end;
 	u64 promised;
 	u64 sequence;
-	u64 keyed_at;
 	struct cluster_proposer proposer;
 	struct paxos_submission *done[CLUSTER_LOGGED];
 	u32 n_done;
@@ -178,9 +158,6 @@ struct cluster_datagram {
  * @subkeys: cache of keys for tags
  * @cipher: from cluster_cipher(); needed only if a node encrypts
  * @in_clear: nodes that have sent a message in the clear, except FEATURES
- * @by_gcm: links on which a message was sent with a traffic key, see CLUSTER_LINK()
- * @by_chacha: links on which a message other than a greeting was encrypted without one
- * @keyless: number of datagrams whose receiver lacked their traffic key
  * @longest: length of the longest datagram so far
  * @header: header of the datagram that is being delivered
  * @msg: its message
@@ -224,9 +201,6 @@ struct cluster {
 	struct paxos_subkeys subkeys;
 	const struct paxos_cipher *cipher;
 	u64 in_clear;
-	u64 by_gcm;
-	u64 by_chacha;
-	u32 keyless;
 	u16 longest;
 	struct paxos_header header;
 	struct paxos_msg msg;
@@ -235,7 +209,6 @@ struct cluster {
 
 u32 cluster_random(u32 *seed);
 const struct paxos_cipher *cluster_cipher(struct kunit *test);
-struct cluster_traffic_key *cluster_traffic_key(struct kunit *test);
 void cluster_give(struct kunit *test, struct paxos_pool *pool, enum paxos_chunk_class class,
 		  u32 n);
 
@@ -283,8 +256,6 @@ void cluster_do(struct cluster *c, u8 id, struct paxos_event *ev);
 void cluster_send_outbox(struct cluster *c, struct cluster_node *node);
 void cluster_restart(struct cluster *c, u8 id);
 void cluster_add_members(struct cluster *c, u8 id, u8 learners);
-struct paxos_traffic_key *cluster_plan_key(struct cluster *c, u8 id, u8 of);
-void cluster_install_key(struct cluster *c, u8 id, u8 of, struct paxos_traffic_key *key);
 void cluster_settle(struct cluster *c);
 void cluster_replay(struct cluster *c);
 void cluster_send_liveness(struct cluster *c);

@@ -685,100 +685,17 @@ const struct paxos_cipher *cluster_cipher(struct kunit *test)
 }
 #endif
 
-static void encrypt_traffic(const struct paxos_traffic_key *key, u8 *buf, size_t len,
-			    const u8 nonce[PAXOS_GCM_NONCE])
+static void seal_datagram(struct cluster *c, const struct cluster_node *node, u8 type,
+			  struct cluster_datagram *d)
 {
-	const struct cluster_traffic_key *k = (const void *)key;
-	u8 padded[PAXOS_CIPHER_NONCE] = { };
-
-	k->cipher->encrypt(buf, len, memcpy(padded, nonce, PAXOS_GCM_NONCE), k->bytes);
-}
-
-static const u8 *decrypt_traffic(const struct paxos_traffic_key *key, const u8 *buf, size_t len,
-				 const u8 nonce[PAXOS_GCM_NONCE])
-{
-	const struct cluster_traffic_key *k = (const void *)key;
-	u8 padded[PAXOS_CIPHER_NONCE] = { };
-
-	return k->cipher->decrypt(buf, len, memcpy(padded, nonce, PAXOS_GCM_NONCE), k->bytes);
-}
-
-/* Make a traffic key that still lacks its numbers and bytes. */
-struct cluster_traffic_key *cluster_traffic_key(struct kunit *test)
-{
-	struct cluster_traffic_key *k = kunit_kzalloc(test, sizeof(*k), GFP_KERNEL);
-
-	KUNIT_ASSERT_NOT_NULL(test, k);
-	k->key.encrypt = encrypt_traffic;
-	k->key.decrypt = decrypt_traffic;
-	k->cipher = cluster_cipher(test);
-	return k;
-}
-
-/* Get the traffic key that node @id wants for node @of, NULL = it keeps what it has. */
-struct paxos_traffic_key *cluster_plan_key(struct cluster *c, u8 id, u8 of)
-{
-	struct paxos_traffic_key numbers;
-	struct cluster_traffic_key *k;
-	u8 bytes[PAXOS_KEY_LEN] = { };
-
-	if (!paxos_traffic_plan(cluster_core(c, id), of, cluster_random(&c->seed), &numbers, bytes))
-		return NULL;
-	k = cluster_traffic_key(c->test);
-	numbers.encrypt = k->key.encrypt;
-	numbers.decrypt = k->key.decrypt;
-	k->key = numbers;
-	memcpy(k->bytes, bytes, sizeof(bytes));
-	return &k->key;
-}
-
-void cluster_install_key(struct cluster *c, u8 id, u8 of, struct paxos_traffic_key *key)
-{
-	struct paxos_event ev = {
-		.type = PAXOS_EVENT_TRAFFIC_KEY,
-		.traffic = { .key = key->origin.salt ? key : NULL, .node = of },
-	};
-
-	if (of == id)
-		c->node[id - 1]->keyed_at = c->node[id - 1]->sequence;
-	cluster_do(c, id, &ev);
-}
-
-/* Do the work of paxos_traffic_work(), at once. */
-static void replace_keys(struct cluster *c, u8 id)
-{
-	struct paxos_traffic_key *key;
-	u8 of;
-
-	for (of = 1; of <= c->n; of++) {
-		key = cluster_plan_key(c, id, of);
-		if (key && !(key->origin.salt && c->node[id - 1]->keys_fail))
-			cluster_install_key(c, id, of, key);
-	}
-}
-
-static void seal_datagram(struct cluster *c, const struct cluster_node *node,
-			  const struct paxos_out *out, struct cluster_datagram *d)
-{
-	const struct paxos_traffic_key *traffic = paxos_outbox_traffic_key(node->ob, out);
 	const struct paxos_key *key = paxos_keyring_sends(&node->core.keys);
-	const u64 links = (out->to & 0x7f) * CLUSTER_LINK(d->from, 1);
-	const u8 type = out->msg.type;
 
-	if (!node->ob->overhead || !paxos_cipher_covers(type)) {
-		paxos_tag_seal(key, &c->subkeys, d->bytes, d->length);
-		c->in_clear |= paxos_cipher_covers(type) ? paxos_node_bit(d->from) : 0;
-	} else if (traffic) {
-		/* P43a */
-		KUNIT_EXPECT_LE(c->test, node->sequence - node->keyed_at, BIT_ULL(24));
-		KUNIT_EXPECT_EQ(c->test, traffic->origin.mark, key->mark);
-		KUNIT_EXPECT_FALSE(c->test, type == PAXOS_WIRE_HELLO || type == PAXOS_WIRE_INIT);
-		d->length = (u16)paxos_traffic_seal(traffic, d->bytes, d->length);
-		c->by_gcm |= links;
-	} else {
+	if (node->ob->overhead && paxos_cipher_covers(type)) {
 		d->length = (u16)paxos_cipher_seal(c->cipher, key, cluster_random(&c->seed),
 						   d->bytes, d->length);
-		c->by_chacha |= paxos_wire_is_greeting(type) ? 0 : links;
+	} else {
+		paxos_tag_seal(key, &c->subkeys, d->bytes, d->length);
+		c->in_clear |= paxos_cipher_covers(type) ? paxos_node_bit(d->from) : 0;
 	}
 	if (!(c->losing & BIT_ULL(type)))
 		c->longest = max(c->longest, d->length);
@@ -804,7 +721,7 @@ void cluster_send_outbox(struct cluster *c, struct cluster_node *node)
 		sent->length = (u16)paxos_outbox_encode(out, sent->bytes, sizeof(sent->bytes),
 							&header);
 		KUNIT_EXPECT_GT(c->test, sent->length, 0);
-		seal_datagram(c, node, out, sent);
+		seal_datagram(c, node, out->msg.type, sent);
 		for (to = 1; to <= c->n; to++) {
 			sent->to = to;
 			if (!(out->to & paxos_node_bit(to)))
@@ -1026,8 +943,6 @@ void cluster_do(struct cluster *c, u8 id, struct paxos_event *ev)
 		begin_phase_2(c, id);
 	if (bits & PAXOS_STEP_HELD && !c->releasing)
 		release_held(c, id);
-	if (bits & PAXOS_STEP_KEYS)
-		replace_keys(c, id);
 }
 
 static struct cluster_datagram *next_datagram(struct cluster *c)
@@ -1062,10 +977,6 @@ static void deliver(struct cluster *c, const struct cluster_datagram *d)
 		reason = paxos_keyring_check(ring, &c->subkeys, bytes, d->length);
 	if (c->foreign && reason == PAXOS_REASON_AUTH)
 		return;
-	if (reason == PAXOS_REASON_INCARNATION) {
-		c->keyless++;
-		return;
-	}
 	if (reason == PAXOS_REASON_OK)
 		reason = paxos_wire_decode(bytes, d->length, &c->header, &c->msg, c->entry);
 	KUNIT_EXPECT_EQ_MSG(c->test, reason, PAXOS_REASON_OK, "a %s of node %u",

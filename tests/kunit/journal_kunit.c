@@ -4,17 +4,234 @@
  * P22, P30 to P33b
  */
 
+#include "cluster.h"
+#include "core/journal/restore.h"
 #include "core/member/hold.h"
 #include "core/state/divergence.h"
 #include "core/types/digest.h"
-#include "journal_bed.h"
 
+#define BLOCK		PAXOS_JOURNAL_BLOCK
 #define LOG_SIZE	(1024 * 1024)
 #define BLOCKS		2048	/* the shortest journal for LOG_SIZE */
+#define MORE		100	/* blocks into which it can grow */
+
+/*
+ * Node 1 of three voters, with a disk in memory. If a block was never written, its pointer is NULL.
+ * @last is the first block of the last batch. Reads of the block @bad fail with @bad_error, except
+ * for the first @good_reads. @slots counts the slots in all batches.
+ */
+struct bed {
+	struct paxos_disk disk;
+	struct kunit *test;
+	struct cluster_node *node;
+	struct paxos_core *core;
+	struct paxos_journal j;
+	struct paxos_restore r;
+	struct paxos_msg msg;
+	u8 *block[BLOCKS + MORE];
+	u64 last;
+	u64 bad;
+	int bad_error;
+	u32 good_reads;
+	u32 flushes;
+	int flush_error;
+	u32 votes;
+	u64 slots;
+	u8 value[PAXOS_VALUE_MAX];
+};
+
+static int bed_read(struct paxos_disk *disk, u64 block, u32 n, const u8 **bytes)
+{
+	struct bed *b = (struct bed *)disk;
+	u32 i;
+
+	KUNIT_ASSERT_LE(b->test, block + n, b->disk.blocks);
+	for (i = 0; i < n; i++)
+		if (b->block[block + i])
+			memcpy(b->j.buf + i * BLOCK, b->block[block + i], BLOCK);
+		else
+			memset(b->j.buf + i * BLOCK, 0, BLOCK);
+	*bytes = b->j.buf;
+	if (b->bad - block >= n)
+		return 0;
+	if (!b->good_reads)
+		return b->bad_error;
+	b->good_reads--;
+	return 0;
+}
+
+static u32 count_slots(const u8 *batch)
+{
+	const struct paxos_journal_batch *w = (const void *)batch;
+	const struct paxos_journal_slot *slot;
+	u32 at = sizeof(*w), n;
+
+	for (n = 0; at < be32_to_cpu(w->node); n++) {
+		slot = (const void *)(batch + at);
+		at += paxos_ring_slot_size(be32_to_cpu(slot->length));
+	}
+	return n;
+}
+
+static bool is_padded(const u8 *batch, u32 n)
+{
+	u32 at = be32_to_cpu(((const struct paxos_journal_batch *)batch)->length);
+
+	while (at < n * BLOCK && !batch[at])
+		at++;
+	return at == n * BLOCK;
+}
+
+static int bed_write(struct paxos_disk *disk, u64 block, u32 n)
+{
+	struct bed *b = (struct bed *)disk;
+	u32 i;
+
+	KUNIT_ASSERT_LE(b->test, block + n, b->disk.blocks);
+	for (i = 0; i < n; i++) {
+		if (!b->block[block + i])
+			b->block[block + i] = kunit_kmalloc(b->test, BLOCK, GFP_KERNEL);
+		KUNIT_ASSERT_NOT_NULL(b->test, b->block[block + i]);
+		memcpy(b->block[block + i], b->j.buf + i * BLOCK, BLOCK);
+	}
+	if (block >= PAXOS_JOURNAL_SUPERS) {
+		b->last = block;
+		b->slots += count_slots(b->j.buf);
+		KUNIT_EXPECT_TRUE(b->test, is_padded(b->j.buf, n));
+	}
+	return 0;
+}
+
+static int bed_flush(struct paxos_disk *disk)
+{
+	struct bed *b = (struct bed *)disk;
+
+	b->flushes++;
+	return b->flush_error;
+}
+
+static int bed_refill(struct paxos_disk *disk)
+{
+	cluster_refill(((struct bed *)disk)->node);
+	return 0;
+}
+
+static int restore(struct bed *b)
+{
+	b->core->volatile_store = false;
+	b->j = (struct paxos_journal){ .buf = b->j.buf };
+	return paxos_restore(b->core, &b->j, &b->r);
+}
+
+/*
+ * Make one write to the journal, and count the votes that the node sends after the write. If @error
+ * is not 0, the write fails with this error.
+ */
+static void write_once(struct bed *b, int error)
+{
+	struct paxos_event ev;
+	unsigned int i;
+	u64 block;
+	u32 n;
+
+	while (!paxos_journal_fill(&b->j, b->core))
+		;
+	KUNIT_ASSERT_EQ(b->test, paxos_journal_seal(&b->j, b->core->now, &block, &n), 0);
+	paxos_journal_done(&b->j, error ? : bed_write(&b->disk, block, n), b->core->now, &ev);
+	do {
+		cluster_step(b->node, &ev);
+		for (i = 0; i < cluster_outs(b->node, PAXOS_WIRE_ACCEPTED); i++)
+			b->votes += cluster_out(b->node, PAXOS_WIRE_ACCEPTED, i)->msg.n_entries;
+	} while (ev.more);
+}
+
+static void write_all(struct bed *b)
+{
+	int n = 0;
+
+	while (paxos_journal_deadline(&b->j, b->core) != U64_MAX) {
+		KUNIT_ASSERT_LT(b->test, n++, 100);
+		write_once(b, 0);
+	}
+}
 
 static struct bed *new_bed(struct kunit *test)
 {
-	return make_bed(test, LOG_SIZE, BLOCKS, PAXOS_BATCH_BYTES);
+	static const u8 id[16] = "the journal";
+	struct bed *b = kunit_kzalloc(test, sizeof(*b), GFP_KERNEL);
+	int i;
+
+	KUNIT_ASSERT_NOT_NULL(test, b);
+	b->j.buf = kunit_kmalloc(test, PAXOS_BATCH_BYTES, GFP_KERNEL);
+	KUNIT_ASSERT_NOT_NULL(test, b->j.buf);
+	b->disk = (struct paxos_disk){ BLOCKS, bed_read, bed_write, bed_flush };
+	b->test = test;
+	b->node = cluster_node(test, 1);
+	b->core = &b->node->core;
+	b->r.reader.disk = &b->disk;
+	b->r.refill = bed_refill;
+	paxos_pool_set_limit(&b->node->pool, LOG_SIZE);
+	paxos_ring_make(&b->j.ring, id, BLOCKS);
+	for (i = 0; i < PAXOS_JOURNAL_SUPERS; i++)
+		bed_write(&b->disk, paxos_ring_write_super(&b->j.ring, b->j.buf), 1);
+	KUNIT_ASSERT_EQ(test, restore(b), 0);
+	cluster_join(b->node, 3);
+	write_all(b);
+	return b;
+}
+
+/* Clear the node's state, as a crash does. Then restore the state from the journal. */
+static int crash(struct bed *b)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_MEMBER, .member.role = PAXOS_ROLE_VOTER };
+	int err;
+
+	cluster_forget(b->node, b->core->now);
+	err = restore(b);
+	for (ev.member.node = 2; ev.member.node <= 3 && !err; ev.member.node++)
+		cluster_step(b->node, &ev);
+	return err;
+}
+
+static struct paxos_msg *new_msg(struct bed *b, u8 type)
+{
+	memset(&b->msg, 0, sizeof(b->msg));
+	b->msg.type = type;
+	return &b->msg;
+}
+
+/*
+ * Deliver a HELLO from member @from. The HELLO answers a HELLO of this node, and asks for an answer
+ * in turn. @batch is the number of the member's own last batch. @seen is the highest batch number
+ * that the member has seen from this node.
+ */
+static void hello(struct bed *b, u8 from, u64 batch, u64 seen)
+{
+	struct paxos_msg *msg = new_msg(b, PAXOS_WIRE_HELLO);
+
+	msg->hello.state = PAXOS_STATE_VOTING;
+	msg->hello.journal = true;
+	msg->hello.nonce = 1;
+	msg->hello.hears = paxos_node_bit(1);
+	msg->hello.batch = batch;
+	msg->hello.seen = seen;
+	KUNIT_ASSERT_EQ(b->test, cluster_receive(b->node, from, msg), PAXOS_REASON_OK);
+}
+
+static void restart(struct bed *b)
+{
+	const u64 batch = b->core->batch;
+
+	KUNIT_ASSERT_EQ_MSG(b->test, crash(b), 0, "%s", b->r.reader.why);
+	hello(b, 2, 0, batch);
+	hello(b, 3, 0, batch);
+	KUNIT_ASSERT_EQ(b->test, b->core->state, PAXOS_STATE_VOTING);
+}
+
+/* Get the nth ballot of node 2. */
+static u64 ballot(int n)
+{
+	return paxos_ballot_above(n > 1 ? ballot(n - 1) : 0, 2);
 }
 
 static enum paxos_reason prepare(struct bed *b, int n, u64 instance, bool single)
@@ -27,6 +244,51 @@ static enum paxos_reason prepare(struct bed *b, int n, u64 instance, bool single
 	msg->prepare.page = instance;
 	msg->prepare.single = single;
 	return cluster_receive(b->node, 2, msg);
+}
+
+/*
+ * Make a value, and vote for it at the nth ballot. If @n is 0, do not vote, but let the node learn
+ * that the value is chosen.
+ */
+static void put(struct bed *b, u64 instance, int n, u8 client, u32 length)
+{
+	enum paxos_reason reason;
+	struct paxos_value *value;
+	struct paxos_slot *slot;
+
+	cluster_refill(b->node);
+	slot = paxos_log_slot(&b->core->log, instance, &reason);
+	KUNIT_ASSERT_NOT_NULL(b->test, slot);
+	value = paxos_value_alloc(&b->node->pool, length, PAXOS_KIND_VALUE, NULL);
+	KUNIT_ASSERT_NOT_NULL(b->test, value);
+	paxos_value_write(value, 0, memset(b->value, client, length), length);
+	value->id.client = client;
+	value->id.sequence = instance;
+	value->id.digest = paxos_value_digest(value, b->core->descent.origin);
+	reason = n ? paxos_acceptor_vote(b->core, 2, slot, ballot(n), value, b->node->ob) :
+		     paxos_learner_chosen(b->core, slot, value, b->node->ob);
+	paxos_value_put(value);
+	KUNIT_ASSERT_EQ(b->test, reason, PAXOS_REASON_OK);
+	cluster_tick(b->node, b->core->now);
+}
+
+static void expect_value(struct bed *b, u64 instance, bool chosen, u8 client)
+{
+	const struct paxos_slot *slot = paxos_log_find(&b->core->log, instance);
+	struct paxos_value *value = !slot ? NULL : chosen ? slot->chosen : slot->vval;
+
+	KUNIT_ASSERT_NOT_NULL(b->test, value);
+	KUNIT_EXPECT_EQ(b->test, !!slot->chosen, chosen);
+	KUNIT_EXPECT_EQ(b->test, value->id.client, client);
+	KUNIT_EXPECT_TRUE(b->test, paxos_value_is_intact(value, b->core->descent.origin));
+}
+
+static int trim(struct bed *b, u64 to, bool force)
+{
+	struct paxos_event ev = { .type = PAXOS_EVENT_TRIM, .trim = { to, force } };
+
+	cluster_step(b->node, &ev);
+	return ev.error;
 }
 
 static void promises_votes_and_values_survive_a_crash(struct kunit *test)
@@ -272,7 +534,7 @@ static void journal_of_a_later_version_is_refused_and_stays(struct kunit *test)
 	struct paxos_journal_super w;
 
 	memcpy(&w, b->block[1], sizeof(w));
-	w.version = cpu_to_be32(PAXOS_JOURNAL_LATEST + 1);
+	w.version = cpu_to_be32(PAXOS_JOURNAL_VERSION + 1);
 	w.checksum = cpu_to_be64(paxos_digest_bytes(w.id, &w, summed));
 	memcpy(b->block[1], &w, sizeof(w));
 	KUNIT_EXPECT_EQ(test, crash(b), -EBADMSG);
@@ -1126,6 +1388,44 @@ static void group_from_an_old_journal_is_recovered_and_survives(struct kunit *te
 	expect_value(b, 1, true, 11);
 }
 
+/* Get the result of "paxosctl journal check". */
+static int check_offline(struct bed *b)
+{
+	struct paxos_wire_vid *ids = kunit_kzalloc(b->test, BLOCK * sizeof(*ids), GFP_KERNEL);
+	struct paxos_ring_reader reader = { .disk = &b->disk };
+	struct paxos_ring ring;
+	int err;
+
+	KUNIT_ASSERT_NOT_NULL(b->test, ids);
+	err = paxos_ring_open(&ring, &reader) ? : paxos_ring_check(&ring, &reader, b->r.bytes);
+	return err < 0 ? err : paxos_ring_check_decided(&ring, &reader, &b->r.node, ids);
+}
+
+static void expect_start(struct bed *b, int result)
+{
+	KUNIT_EXPECT_EQ(b->test, check_offline(b), result);
+	KUNIT_EXPECT_EQ(b->test, crash(b), result);
+}
+
+/* Write a batch and an empty one, and get the block of the first. */
+static u64 write_two(struct bed *b)
+{
+	u64 block;
+
+	write_once(b, 0);
+	block = b->last;
+	write_once(b, 0);
+	return block;
+}
+
+/* A start reads the journal without skipping anything. */
+static void expect_whole(struct bed *b)
+{
+	KUNIT_ASSERT_EQ(b->test, crash(b), 0);
+	KUNIT_EXPECT_EQ(b->test, b->r.reader.gaps.lost, 0);
+	KUNIT_EXPECT_EQ(b->test, b->r.reader.supers, PAXOS_JOURNAL_SUPERS);
+}
+
 static void trimmed_batch_of_an_idle_node_is_skipped_and_replaced(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -1326,6 +1626,28 @@ static void batch_of_an_abandoned_history_after_a_gap_is_refused(struct kunit *t
 	expect_start(b, -EBADMSG);
 }
 
+/* Run a scrub on an idle node, and count the findings that count. */
+static int scrub(struct bed *b, struct paxos_scrub_pass *pass)
+{
+	enum paxos_scrub_step step;
+	int repairs = 0, found;
+	const u8 *bytes;
+
+	paxos_scrub_begin(pass, &b->j.ring);
+	while ((step = paxos_scrub_next(pass, &b->j.ring)) != PAXOS_SCRUB_DONE) {
+		KUNIT_ASSERT_EQ(b->test, step, PAXOS_SCRUB_READ);
+		found = bed_read(&b->disk, pass->block, pass->n, &bytes);
+		found = paxos_scrub_check(pass, bytes, found);
+		if (found < 0)
+			return found;
+		if (found && paxos_journal_repair(&b->j, &pass->damage))
+			repairs++;
+		write_all(b);
+	}
+	KUNIT_EXPECT_EQ(b->test, paxos_scrub_left(pass), 0);
+	return repairs;
+}
+
 static void scrub_repairs_each_block_in_use(struct kunit *test)
 {
 	struct bed *b = new_bed(test);
@@ -1398,8 +1720,8 @@ static u64 scrub_beside_bad_block(struct kunit *test, u64 distance)
 static void scrub_overwrites_free_blocks_that_prevent_a_start(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, 0), PAXOS_JOURNAL_BATCH);
-	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, END_BLOCKS - 1), END_BLOCKS);
-	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, END_BLOCKS), 0);
+	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, PAXOS_END_BLOCKS - 1), PAXOS_END_BLOCKS);
+	KUNIT_EXPECT_EQ(test, scrub_beside_bad_block(test, PAXOS_END_BLOCKS), 0);
 }
 
 static void scrub_writes_the_damaged_superblock_first(struct kunit *test)

@@ -108,14 +108,6 @@ static void hello(struct bed *bed)
 	bed->msg.hello.journal = true;
 }
 
-static void hello_with_salts(struct bed *bed)
-{
-	hello(bed);
-	bed->msg.hello.has_traffic = true;
-	bed->msg.hello.salt = 0x2122232425262728;
-	bed->msg.hello.installed = 0x3132333435363738;
-}
-
 static void hello_max(struct bed *bed)
 {
 	fill_options(&bed->msg.hello.options, 15);
@@ -577,7 +569,6 @@ struct sample {
 
 static const struct sample samples[] = {
 	{ "HELLO", PAXOS_WIRE_HELLO, hello },
-	{ "HELLO with salts", PAXOS_WIRE_HELLO, hello_with_salts },
 	{ "HELLO at its limits", PAXOS_WIRE_HELLO, hello_max },
 	{ "INIT", PAXOS_WIRE_INIT, init },
 	{ "INIT of one voter", PAXOS_WIRE_INIT, init_one },
@@ -1078,13 +1069,9 @@ static const struct wrong_field wrong_fields[] = {
 	{ "type 255", PAXOS_WIRE_HELLO, H(type), 255, PAXOS_REASON_TYPE },
 	{ "sender 0", PAXOS_WIRE_HELLO, H(sender), 0, PAXOS_REASON_FIELD },
 	{ "sender 65", PAXOS_WIRE_HELLO, H(sender), 65, PAXOS_REASON_FIELD },
-	{ "header with an unknown flag", PAXOS_WIRE_HELLO, H(flags), 8, PAXOS_REASON_PADDING },
+	{ "header with an unknown flag", PAXOS_WIRE_HELLO, H(flags), 4, PAXOS_REASON_PADDING },
 	{ "header with two forms of tag", PAXOS_WIRE_HELLO, H(flags), 3, PAXOS_REASON_PADDING },
 	{ "encrypted FEATURES", PAXOS_WIRE_FEATURES, H(flags), 2, PAXOS_REASON_PADDING },
-	{ "HELLO with a traffic key", PAXOS_WIRE_HELLO, H(flags), 6, PAXOS_REASON_PADDING },
-	{ "INIT with a traffic key", PAXOS_WIRE_INIT, H(flags), 6, PAXOS_REASON_PADDING },
-	{ "traffic key without encryption", PAXOS_WIRE_ACCEPT, H(flags), 4, PAXOS_REASON_PADDING },
-	{ "traffic key with a tag", PAXOS_WIRE_ACCEPT, H(flags), 7, PAXOS_REASON_PADDING },
 
 	{ "HELLO with an invalid state", PAXOS_WIRE_HELLO, B(hello, state), 5, PAXOS_REASON_FIELD },
 	{ "HELLO trimmed above its prefix", PAXOS_WIRE_HELLO, B(hello, trim), 10,
@@ -1095,9 +1082,7 @@ static const struct wrong_field wrong_fields[] = {
 	  PAXOS_REASON_FIELD },
 	{ "HELLO that names an invalid ballot", PAXOS_WIRE_HELLO, B(hello, highest), U64_MAX,
 	  PAXOS_REASON_FIELD },
-	{ "HELLO with an unknown flag", PAXOS_WIRE_HELLO, B(hello, flags), 32, PAXOS_REASON_FIELD },
-	{ "HELLO that lacks its salts", PAXOS_WIRE_HELLO, B(hello, flags), 16,
-	  PAXOS_REASON_LENGTH },
+	{ "HELLO with an unknown flag", PAXOS_WIRE_HELLO, B(hello, flags), 16, PAXOS_REASON_FIELD },
 	{ "HELLO with an unknown flag in the options", PAXOS_WIRE_HELLO,
 	  BYTE(offsetof(struct paxos_wire_options, flags)), 2, PAXOS_REASON_FIELD },
 

@@ -80,7 +80,6 @@ class Machine:
     def __init__(self, node):
         self.node = node
         self.processes = []
-        self.servers = {}
         self.faults = ''
         for name in 'disk', 'files':
             with open(f'{name}.{node}', 'wb') as disk:
@@ -90,22 +89,16 @@ class Machine:
     def start_disk(self, name):
         """
         Returns the disk for QEMU. A lossy disk is served by nbdkit, which keeps writes in a cache
-        until the next flush. Killing nbdkit loses all writes that were not flushed. With LONG, the
-        journal's disk is slow, and logs its requests.
+        until the next flush. Killing nbdkit loses all writes that were not flushed.
         """
         disk, path = f'{name}.{self.node}', f'nbd.{name}.{self.node}'
         if DISKS == 'plain':
             return disk
         if os.path.exists(path):
             os.unlink(path)
-        filters, options = [], []
-        if LONG and name == 'disk':
-            filters = ['--filter=log', '--filter=delay']
-            options = [f'logfile=requests.{self.node}', 'wdelay=20ms']
-        self.servers[name] = subprocess.Popen(
-            ['nbdkit', '--exit-with-parent', '--log=null', '-U', path, *filters, '--filter=cache',
-             'file', disk, 'cache=writeback', 'cache-min-block-size=4096', *options])
-        self.processes.append(self.servers[name])
+        self.processes.append(subprocess.Popen(
+            ['nbdkit', '--exit-with-parent', '--log=null', '-U', path, '--filter=cache', 'file',
+             disk, 'cache=writeback', 'cache-min-block-size=4096']))
         wait_until('nbdkit', lambda: os.path.exists(path))
         return f'nbd:unix:{path}'
 

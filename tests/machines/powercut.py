@@ -14,15 +14,12 @@ import itertools
 import json
 import os
 import random
-import re
-import signal
 import sys
 import time
 
 from machine import COUNT, DIRECTORY, GUEST_MS, LONG, NODES, SEED, Machine, boot, start, wait_until
 
 IN_FLIGHT = 18 // len(NODES)    # values of each client without an acknowledgement
-SHORT_BATCH = 256 << 10         # bytes
 SAVES = 1 / 20      # share of the values that make the application save a snapshot
 
 
@@ -76,41 +73,12 @@ class Client:
         self.machine.run('kill -KILL $(cat /client.pid)')   # after SIGTERM it would print an error
 
 
-def begins_long_write(machine: Machine, number: int) -> bool:
-    """
-    Stall the machine's disk during a burst of long values. Returns when the disk gets the long
-    batch with this number, or with False if the backlog does not need that many.
-    """
-    with open(f'requests.{machine.node}') as requests:
-        machine.servers['disk'].send_signal(signal.SIGSTOP)
-        requests.seek(0, os.SEEK_END)
-        machines[machine.node % len(machines)].run(
-            'yes "put filler $(printf %032000d 0)" | head -n 40 | '
-            f'paxosctl log append g - timeout {GUEST_MS} >/dev/null')
-        machine.servers['disk'].send_signal(signal.SIGCONT)
-        end, text = time.monotonic() + 3, ''
-        while time.monotonic() < end:
-            text += requests.read()
-            lengths = re.findall(r' Write .* count=(\w+) ', text)
-            if sum(int(length, 16) > SHORT_BATCH for length in lengths) >= number:
-                return True
-            time.sleep(0.002)
-    return False
-
-
-def was_writing_long(machine: Machine) -> bool:
-    """The last write of the machine was a long batch, and no flush has ended after it."""
-    with open(f'requests.{machine.node}') as requests:
-        last = requests.read().rpartition(' Write ')[2]
-    length = re.search(r'count=(\w+) ', last)
-    return bool(length and int(length[1], 16) > SHORT_BATCH and '...Flush' not in last)
-
-
 def cut_under_load(draw, cut, victims):
     """
     Propose values until a victim has trimmed some of them, and cut the power a little later.
     Returns the clients that still run.
     """
+    begin = victims[0].show('group show g')[0]['prefix']
     more, pause, mix = draw.randrange(40), draw.random() * 0.02, random.Random(draw.random())
     clients = {machine: Client(machine) for machine in machines}
     turns = enumerate(itertools.cycle(list(clients.values())))
@@ -120,18 +88,15 @@ def cut_under_load(draw, cut, victims):
             client.propose('save' if mix.random() < SAVES else
                            f'put {cut}.{number} ' + 'x' * mix.choice([0, 0, 0, 500, 5000]))
 
-    def has_trimmed(begin):
+    def has_trimmed():
         propose(0)
         return trim_point(victims[-1]) > begin
 
-    def is_due():
-        begin = victims[0].show('group show g')[0]['prefix']
-        wait_until('a trim', lambda: has_trimmed(begin))
-        propose(more)
-        # After a cut during the second long batch, the start has to read the first.
-        return not LONG or begins_long_write(victims[0], 1 + cut % 2)
-
-    wait_until('a long batch', is_due)
+    wait_until('a trim', has_trimmed)
+    if LONG:
+        victims[0].run('(yes "put filler $(printf %032000d 0)" | head -n 32 | '
+                       f'paxosctl log append g - timeout {GUEST_MS} >/dev/null 2>&1 &)')
+    propose(more)
     time.sleep(pause)
     for victim in victims:
         victim.power_off()
@@ -140,8 +105,6 @@ def cut_under_load(draw, cut, victims):
         for answer in iter(victim.client.receive, ''):
             client.note(answer)
         victim.check_kernel()
-    if LONG and was_writing_long(victims[0]):
-        print(f'cut {cut}: node {victims[0].node} has not flushed its last long batch')
     return clients.values()
 
 

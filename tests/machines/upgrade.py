@@ -6,8 +6,7 @@ one release, "old" or "new": a candidate, a helper, a monitor, the application t
 whose values come from this program. machine.py explains the arguments. If $KIND is "joined", the
 service runs candidate and helper. Otherwise the hosts begin as the units paxos@ of 0.8 run them,
 and are migrated to the service. The old release sends the values in clear text, and the group must
-encrypt by itself when its last host is upgraded. That host keeps the journals at format 1 at first,
-so that a host can still go back.
+encrypt by itself when its last host is upgraded.
 
 Before a machine changes its release, its client gets all outstanding results. The other two clients
 go on. The values are the numbers from 1 on, so tally.c can tell whether it got each exactly once.
@@ -83,7 +82,6 @@ class Host(Machine):
 
     release = version = load = None
     candidate = helper = 'service'      # the programs that do these jobs
-    keeps_format = False                # the next load of the module sets max_journal_format
 
     def begin_host(self, command):
         mounts = ''.join(f'mkdir -p {path} /var/lib/paxos{path} && '
@@ -122,8 +120,7 @@ class Host(Machine):
         self.release = release
 
     def load_module(self):
-        self.run(f'insmod /{self.release}/paxos.ko' + ' max_journal_format=1' * self.keeps_format)
-        self.keeps_format = False
+        self.run(f'insmod /{self.release}/paxos.ko')
         self.watch_module()
 
     def watch_module(self):
@@ -157,10 +154,6 @@ class Host(Machine):
         self.run(f'PATH=/sbin:/bin paxosctl module reload timeout {PATIENCE}000')
         self.watch_module()
         self.spawn('application', 'tally g')
-
-    def journal_format(self) -> int:
-        return int(self.run('dd if=/dev/vda bs=4096 count=1 iflag=direct 2>/dev/null | '
-                            'od -An -tu1 -j 11 -N 1'))
 
     def read_events(self):
         """Note the ballots of all leaders. A node that is away may cause alarms about the log."""
@@ -415,12 +408,6 @@ def capture_has_values() -> bool:
 def check_not_switched() -> None:
     if any(host.group()['encrypt'] for host in hosts) or not capture_has_values():
         sys.exit('the group is encrypted although a host runs the old release')
-    check_format_1()
-
-
-def check_format_1() -> None:
-    if any(host.journal_format() != 1 for host in hosts):
-        sys.exit('a journal has changed its format')
 
 
 def await_switch() -> None:
@@ -462,20 +449,16 @@ def upgrade_joined():
     end_step('the leader reloads the module, and hands the lead over', 1)
     check_not_switched()
     leads = three.leader() == three.node
-    three.keeps_format = True
     switch(three, 'new')
     await_switch()
     end_step('the last host is upgraded, and the group switches to encryption', int(leads))
     check_switched()
     await_stored_switch()
     print('ok each host has stored the setting, and a capture shows no value', flush=True)
-    check_format_1()
-    switch(three, OLD, cut=True, away=True)
+    back = next(host for host in hosts if host.node != host.leader())
+    switch(back, OLD, cut=True, away=True)
     end_step('a host goes back to the old release, and gets a snapshot from a new node', 0)
     check_switched()
-    switch(three, 'new')
-    wait_under_load('format 2', lambda: all(host.journal_format() == 2 for host in hosts))
-    end_step('it is upgraded without max_journal_format, and all journals get format 2', 0)
 
 
 def upgrade_by_hand():
@@ -498,13 +481,11 @@ def upgrade_by_hand():
     one.migrate()
     end_step('the leader is migrated', 1)
     leads = one.leader() == one.node
-    one.keeps_format = True
     switch(one, 'new')
     await_switch()
     end_step('the last host is upgraded, and the group switches to encryption', int(leads))
     check_switched()
     await_stored_switch()
-    check_format_1()
     back = hosts[one.leader() - 1]
     switch(back, OLD, cut=True, away=True)
     end_step('the leader goes back after a power cut, and gets a snapshot from a new node', 1)

@@ -14,8 +14,7 @@ WARNINGS := -Wall -Wextra -Werror
 # The source files that the program "explore" shares with the models for spin.
 own := $(filter-out explore.c world.c fast_world.c,$(wildcard *.c))
 objects := $(patsubst $(CORE)/%.c,$(O)/core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)) \
-	$(O)/lib/logic/proposer.o $(O)/lib/logic/rule.o $(O)/port.o $(O)/xxh64.o \
-	$(own:%.c=$(O)/%.o)
+	$(O)/lib/logic/proposer.o $(O)/lib/logic/rule.o $(O)/port.o $(own:%.c=$(O)/%.o)
 hdr := Makefile $(wildcard *.h $(top)/uapi/linux/*.h \
 	$(foreach dir,$(CORE) $(LIB),$(dir)/*.h $(dir)/*/*.h))
 flags := -std=gnu2x -g $(OPTIMIZE) $(WARNINGS) \
@@ -47,7 +46,7 @@ $(O)/core/%.o: $(CORE)/%.c $(hdr)
 $(O)/lib/%.o: $(LIB)/%.c $(hdr)
 	$(compile)
 
-$(O)/port.o $(O)/xxh64.o: $(O)/%.o: $(top)/userspace/port/%.c $(hdr)
+$(O)/port.o: $(top)/userspace/port/port.c $(hdr)
 	$(compile)
 
 $(O)/%.o: %.c $(hdr)

@@ -13,7 +13,7 @@ own := $(wildcard *.c check/*.c latency/*.c)
 judge := $(patsubst %,lin/%.o,history search memo text model register counter lock log once)
 objects := $(patsubst $(CORE)/%.c,core/%.o,$(wildcard $(CORE)/*.c $(CORE)/*/*.c)) \
 	$(patsubst %,lib/logic/%.o,election placement proposer rule source) \
-	lib/netlink/name.o port/port.o port/cipher.o port/xxh64.o $(own:%.c=sim/%.o) $(judge)
+	lib/netlink/name.o port/port.o port/cipher.o $(own:%.c=sim/%.o) $(judge)
 
 CPPFLAGS := -I$(CORE) -I$(top)/uapi -I$(LIB) -I. -DPAXOS_TEST
 CFLAGS := -std=gnu2x -g -Wall -Wextra -Werror

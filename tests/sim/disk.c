@@ -31,7 +31,7 @@ uint8_t *disk_touch(struct sim_disk *d, struct extent e)
 
 static int read_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n, const uint8_t **bytes)
 {
-	static uint64_t zeros[PAXOS_LONG_BYTES / 8];
+	static uint64_t zeros[PAXOS_BATCH_BYTES / 8];
 	struct sim_disk *d = (struct sim_disk *)disk;
 
 	*bytes = block >= d->low && block + n <= d->high ? (uint8_t *)zeros :
@@ -39,26 +39,6 @@ static int read_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n, cons
 	if (d->bad_block && d->bad_block - block < n)
 		return -EIO;
 	return rot_fails_read(d, (struct extent){ block, n }) ? -EIO : 0;
-}
-
-/* Count the batch in the blocks @e if it is long. */
-void disk_count(struct sim_disk *d, struct extent e, enum sim_fate fate)
-{
-	d->sim->long_batches[fate] += is_long(e);
-}
-
-/* P30a, P32: a start could not tell the end of a journal with a longer batch than it expects. */
-static void check_length(struct sim_disk *d)
-{
-	const struct paxos_journal *j = &d->journal;
-	const bool may_be_long = d->long_next && j->has_long_buf && j->ring.version > 1;
-	const uint64_t most = may_be_long ? j->ring.blocks / 32 : 0;
-
-	if (is_long(d->write) && d->write.n > most)
-		sim_fail(d->sim, "disk: node %u writes a batch of %u blocks, which is too long",
-			 d->node->id, d->write.n);
-	d->long_next = be32toh(((struct paxos_journal_batch *)d->buf)->length) &
-		       PAXOS_JOURNAL_LONG_NEXT;
 }
 
 static int write_blocks(struct paxos_disk *disk, uint64_t block, uint32_t n)
@@ -155,14 +135,11 @@ void disk_write(struct sim *sim, struct sim_node *node)
 	/* Short batches end with the other faults, because they make a pass take seconds. */
 	if (sim->now >= sim->end)
 		d->journal.unused = 0;
-	/* Other steps may run between two parts of a batch. In a timed scene, the CPU is free. */
-	while (!paxos_journal_fill(&d->journal, &node->core))
-		if (!is_timed(sim))
-			return wake(sim, node, sim->now + 100);
+	/* Other steps may run between two parts of a long batch. */
+	if (!paxos_journal_fill(&d->journal, &node->core))
+		return wake(sim, node, sim->now + 100);
 	if (paxos_journal_seal(&d->journal, now, &d->write.at, &d->write.n))
 		sim_fail(sim, "disk: node %u finds no room in its journal", node->id);
-	if (d->write.at >= PAXOS_JOURNAL_SUPERS)
-		check_length(d);
 	d->writes++;
 	d->done_at = sim->now + duration(d);
 	wake(sim, node, d->done_at);
@@ -178,20 +155,8 @@ static void tear(struct sim_disk *d)
 	for (at = 0; at < (size_t)d->write.n * BLOCK; at += SECTOR)
 		if (rng_chance(&rng, share))
 			memcpy(disk_touch(d, d->write) + at, d->buf + at, SECTOR);
-	if (!d->sim->calm)
-		disk_count(d, d->write, FATE_TORN);
 	d->unflushed |= d->write.n;
 	d->write.n = 0;
-}
-
-/* The journal has the long buffer only while it wants it, and if there is memory. */
-static void choose_buffer(struct sim_disk *d)
-{
-	const bool wanted = paxos_journal_wants_long(&d->journal) && !d->sim->plan.unfair;
-	struct rng rng;
-
-	if (wanted != d->journal.has_long_buf && !(wanted && disk_strikes(d, KNOB_deny, &rng)))
-		paxos_journal_set_buffer(&d->journal, d->buf, wanted);
 }
 
 static void end_write(struct sim *sim, struct sim_node *node)
@@ -212,9 +177,6 @@ static void end_write(struct sim *sim, struct sim_node *node)
 			rot_inspect(d);
 			check_saved(sim, node, d->buf);
 		}
-		disk_count(d, d->write, FATE_WRITTEN);
-		if (d->journal.copy.from.number)
-			disk_count(d, d->write, FATE_COPIES);
 		d->checked = d->journal.ring.head.number;
 		d->rot.written = d->journal.ring;
 		d->batch = d->journal.durable.batch;
@@ -232,7 +194,6 @@ static void end_write(struct sim *sim, struct sim_node *node)
 	do
 		node_step(sim, node, &ev);
 	while (ev.more);
-	choose_buffer(d);
 }
 
 void disk_written(struct sim *sim, const struct sim_event *event)
@@ -278,11 +239,8 @@ static void format(struct sim *sim, struct sim_node *node)
 	node->disk = d;
 	rng = disk_rng(d, KNOB_disk);
 	paxos_ring_make(&ring, node->core.config.incarnation, d->disk.blocks);
-	if (sim->plan.upgrade == UPGRADE_BEFORE)
-		ring.version = PAXOS_JOURNAL_LATEST;
 	d->disk.blocks += SPARE;
-	ring.tail.place = ring.blocks - PAXOS_JOURNAL_BATCH -
-			  rng_below(&rng, sim->plan.bursts ? 800 : 50);
+	ring.tail.place = ring.blocks - PAXOS_JOURNAL_BATCH - rng_below(&rng, 50);
 	d->high = paxos_ring_block(&ring, ring.tail.place);
 	for (i = 0; i < PAXOS_JOURNAL_SUPERS; i++)
 		write_blocks(&d->disk, paxos_ring_write_super(&ring, d->buf), 1);
@@ -327,12 +285,9 @@ static void show_batches(struct sim *sim, struct sim_disk *d, bool all)
 	d->rot.n_bad = 0;
 	err = paxos_ring_open(&ring, &reader);
 	while (!err && ring.head.number < d->journal.ring.head.number &&
-	       paxos_ring_read(&ring, &reader, &batch) > 0) {
-		disk_count(d, (struct extent){ .n = paxos_batch_blocks((const void *)batch) },
-			   FATE_READ);
+	       paxos_ring_read(&ring, &reader, &batch) > 0)
 		if (all || ring.head.number > d->checked)
 			check_saved(sim, d->node, batch);
-	}
 	d->rot.n_bad = n_bad;
 	d->checked = d->journal.ring.head.number;
 }
@@ -353,7 +308,6 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 		format(sim, node);
 	d = node->disk;
 	d->journal = (struct paxos_journal){ .buf = d->buf };
-	d->long_next = false;
 	bad_flush = d->bad_flush;
 	r.reader = (struct paxos_ring_reader){ .disk = &d->disk };
 	refuses = (d->harmed || d->rot.struck) && rot_tool_refuses(d);
@@ -414,18 +368,6 @@ bool disk_start(struct sim *sim, struct sim_node *node, bool keeps)
 	return node->core.config.boot > d->boot;
 }
 
-/* Get the mask of the nodes that are writing a long batch. */
-uint64_t disk_long_writers(const struct sim *sim)
-{
-	uint64_t nodes = 0;
-	uint32_t i;
-
-	for (i = 0; i < sim->n_nodes; i++)
-		if (sim->node[i].disk && is_long(sim->node[i].disk->write))
-			nodes |= BIT_ULL(i);
-	return nodes;
-}
-
 /* Called when the node crashes. */
 void disk_stop(struct sim_node *node)
 {
@@ -443,7 +385,7 @@ void disk_harm(struct sim *sim, struct sim_node *node)
 {
 	struct sim_disk *d = node->disk;
 	const struct paxos_ring *ring = &d->journal.ring;
-	uint64_t back, within, number = ring->head.number - 1;
+	uint64_t back, number = ring->head.number - 1;
 	struct extent e, to;
 	struct rng rng;
 
@@ -460,16 +402,13 @@ void disk_harm(struct sim *sim, struct sim_node *node)
 	 * the newest batch was still in flight, the last durable batch is the second newest.
 	 */
 	d->lost_tail = back <= 1;
-	within = is_long(e) ? rng_below(&rng, e.n - 1) : 0;
-	disk_count(d, e, FATE_DAMAGED);
 	switch (rng_below(&rng, 4)) {
 	case 0:
 		d->bad_flush = rng_chance(&rng, 500);
-		d->bad_block = d->bad_flush ? 0 : e.at + within;
+		d->bad_block = d->bad_flush ? 0 : e.at;
 		break;
 	case 1:
-		disk_touch(d, e)[within * BLOCK + rng_below(&rng, 256)] ^=
-			(uint8_t)(1 << rng_below(&rng, 8));
+		disk_touch(d, e)[rng_below(&rng, 256)] ^= (uint8_t)(1 << rng_below(&rng, 8));
 		break;
 	case 2:
 		/* Move the batch, as if the disk had written it to the wrong place. */

@@ -66,7 +66,6 @@ struct sim_rot {
  * @writes: number of writes
  * @timer: time of the next write, 0 = none is queued
  * @recent: the blocks of the last batches, by batch number modulo RECENT
- * @long_next: the last batch has had PAXOS_JOURNAL_LONG_NEXT
  * @unflushed: the last write did not complete, so its bytes may be only in the disk's cache
  * @bad_block: number of a block that cannot be read, 0 = none
  * @bad_flush: the next flush fails
@@ -91,7 +90,6 @@ struct sim_disk {
 	uint32_t writes;
 	uint64_t timer;
 	struct extent recent[RECENT];
-	bool long_next;
 	bool unflushed;
 	uint64_t bad_block;
 	bool bad_flush;
@@ -104,16 +102,10 @@ struct sim_disk {
 	uint64_t low;
 	uint64_t high;
 	uint8_t *bytes;
-	uint8_t buf[PAXOS_LONG_BYTES];
+	uint8_t buf[PAXOS_BATCH_BYTES];
 };
 
-static inline bool is_long(struct extent e)
-{
-	return e.n > PAXOS_JOURNAL_BATCH;
-}
-
 /* disk.c */
-void disk_count(struct sim_disk *d, struct extent e, enum sim_fate fate);
 uint8_t *disk_touch(struct sim_disk *d, struct extent e);
 bool disk_strikes(struct sim_disk *d, enum sim_knob knob, struct rng *rng);
 

@@ -174,48 +174,6 @@ static void fit_forget(struct sim_plan *plan, const struct sim_order *order)
 		plan->disk = draw_scale(&rng, 50, 5000);
 }
 
-/* Values of 32 KiB take much CPU time, so these runs are small, and mostly the disks fail. */
-static void fit_bursts(struct sim_plan *plan, const struct sim_order *order)
-{
-	static const enum sim_knob absent[] = {
-		KNOB_clients, KNOB_rangers, KNOB_rogues, KNOB_renew, KNOB_remains, KNOB_learners,
-		KNOB_join, KNOB_rush, KNOB_crowd, KNOB_hole, KNOB_rate, KNOB_slow, KNOB_key,
-		KNOB_readers, KNOB_depose,
-	};
-	static const enum sim_knob kept[] = { KNOB_misdirect, KNOB_error, KNOB_deny, KNOB_tear };
-	struct rng rng = rng_named(~order->seed, STREAM_PLAN, "bursts");
-	const struct sim_plan drawn = *plan;
-	enum sim_knob k;
-	size_t i;
-
-	for (k = 0; k < SIM_KNOB_COUNT; k++)
-		if (plan_is_fault(k))
-			prefer(plan, order, k, 0);
-	for (i = 0; i < sizeof(absent) / sizeof(*absent); i++)
-		prefer(plan, order, absent[i], 0);
-	for (i = 0; i < sizeof(kept) / sizeof(*kept); i++)
-		prefer(plan, order, kept[i], plan_value(&drawn, kept[i]));
-	prefer(plan, order, KNOB_nodes, rng_chance(&rng, 250) ? 1 : 3);
-	prefer(plan, order, KNOB_candidates, 1);
-	prefer(plan, order, KNOB_submitters, rng_between(&rng, 1, 2));
-	prefer(plan, order, KNOB_length, rng_between(&rng, 24000, 32768));
-	prefer(plan, order, KNOB_window, rng_between(&rng, 64, 256));
-	prefer(plan, order, KNOB_window_bytes, 1 << 21);
-	prefer(plan, order, KNOB_log_size, draw_scale(&rng, 12 << 20, 32 << 20));
-	prefer(plan, order, KNOB_mtu, 9000);
-	prefer(plan, order, KNOB_delay, draw_scale(&rng, 50, 1000));
-	prefer(plan, order, KNOB_disk, rng_between(&rng, 10000, 40000));
-	prefer(plan, order, KNOB_upgrade, UPGRADE_BEFORE);
-	prefer(plan, order, KNOB_end, rng_between(&rng, 600, 1500));
-	prefer(plan, order, KNOB_crash, rng_between(&rng, 20, 80));
-	prefer(plan, order, KNOB_fall, rng_between(&rng, 0, 15));
-	prefer(plan, order, KNOB_harm, rng_between(&rng, 0, 500));
-	prefer(plan, order, KNOB_rot, rng_between(&rng, 0, 120));
-	prefer(plan, order, KNOB_scrub, rng_between(&rng, 20, 300));
-	prefer(plan, order, KNOB_grow, rng_between(&rng, 0, 30));
-	prefer(plan, order, KNOB_trim, rng_between(&rng, 0, 100));
-}
-
 static void fit_lie(struct sim_plan *plan, const struct sim_order *order)
 {
 	struct sim_plan wanted;
@@ -239,17 +197,12 @@ static bool fit(struct sim_plan *plan, const struct sim_order *order)
 		fit_fast(plan, order);
 	if (plan->forget)
 		fit_forget(plan, order);
-	if (plan->bursts)
-		fit_bursts(plan, order);
 	if (plan->lie)
 		fit_lie(plan, order);
 	if (plan->encrypt)
 		plan->key = 1;
-	/* A change of the format would disturb the figures of a load, and the text of a story. */
-	if (order->load || order->story)
-		prefer(plan, order, KNOB_upgrade, UPGRADE_BEFORE);
 	/* One seed in eleven has links with a rate. */
-	if (order->seed % 11 != 10 && !order->load && !plan->bursts) {
+	if (order->seed % 11 != 10 && !order->load) {
 		prefer(plan, order, KNOB_rate, 0);
 		prefer(plan, order, KNOB_slow, 0);
 		prefer(plan, order, KNOB_length, 0);

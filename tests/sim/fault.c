@@ -117,9 +117,6 @@ static void crashes(struct sim *sim)
 		if (keeps || may_crash(sim, nodes, true))
 			crash(sim, nodes, keeps, "fall");
 	}
-	nodes = disk_long_writers(sim);
-	if (nodes && fault_chance(sim, KNOB_tear, &rng))
-		crash(sim, nodes & (rng_next(&rng) | rng_next(&rng)), true, "tear");
 }
 
 /*

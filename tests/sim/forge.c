@@ -156,11 +156,7 @@ bool forge(struct sim *sim, uint8_t from, uint8_t *bytes, uint16_t len, uint8_t 
 	memmove(bytes, clear, len);
 	if (!change(sim, bytes, len, to, rng))
 		return false;
-	/* Like a clone of the sender, this uses the key and the sequence number a second time. */
-	if (encrypted && bytes[AT(header, flags)] & PAXOS_WIRE_HEADER_GCM)
-		traffic_seal(sim, sim_node(sim, from), 0, bytes, len - PAXOS_WIRE_OVERHEAD);
-	else
-		network_seal(sim, sim_node(sim, from), encrypted, bytes,
-			     encrypted ? len - PAXOS_WIRE_OVERHEAD : len);
+	network_seal(sim, sim_node(sim, from), encrypted, bytes,
+		     encrypted ? len - PAXOS_WIRE_OVERHEAD : len);
 	return true;
 }

@@ -119,15 +119,11 @@ struct sum {
 	uint64_t given_up;
 	uint64_t forgot;
 	uint64_t reported;
-	uint64_t long_batches[FATES];
 	uint64_t fast[PAXOS_FAST_COUNTER_COUNT];
 };
 
 /* The checker of linearizability may give up on at most one run in 1000. */
 #define GIVE_UP	1000
-
-/* So many runs with the knob "bursts" must have long batches with each enum sim_fate. */
-#define MANY_RUNS	100
 
 /* Every hundredth seed runs twice, because equal seeds must give equal runs. */
 static void run_again(struct sim *sim, const struct sim_order *order)
@@ -151,8 +147,6 @@ static void add_run(struct sum *sum, const struct sim_order *order)
 		sum->chosen += sim->client[i].chosen;
 	for (i = 0; i < PAXOS_FAST_COUNTER_COUNT; i++)
 		sum->fast[i] += sim->fast[i];
-	for (i = 0; i < FATES; i++)
-		sum->long_batches[i] += sim->long_batches[i];
 	if (order->seed % 100 == 0)
 		run_again(sim, order);
 	sum->given_up += sim->given_up;
@@ -181,29 +175,6 @@ static void print_fast(const struct sum *sum)
 	putchar('\n');
 }
 
-/* Returns false if many runs with the knob "bursts" have missed what they are for. */
-static bool print_long_batches(const struct sum *sum, const struct sim_order *order)
-{
-	static const char * const names[FATES] = {
-		[FATE_WRITTEN] = "written", [FATE_COPIES] = "of these in copies",
-		[FATE_TORN] = "torn", [FATE_DAMAGED] = "damaged",
-		[FATE_READ] = "read back at a start",
-	};
-	bool has_all = true;
-	size_t i;
-
-	for (i = 0; i < FATES; i++) {
-		printf("%s %llu %s", i ? "," : "# long batches:",
-		       (unsigned long long)sum->long_batches[i], names[i]);
-		has_all &= sum->long_batches[i] > 0;
-	}
-	putchar('\n');
-	if (has_all || !order->value[KNOB_bursts] || sum->runs < MANY_RUNS)
-		return true;
-	printf("not ok - bursts: the runs lack a kind of long batches\n");
-	return false;
-}
-
 /*
  * Do not return freed memory to the kernel, because the next run needs that memory again.
  * But get large blocks by mmap(). Then calloc() need not clear them, and the kernel clears
@@ -222,7 +193,7 @@ static int run_many(struct sim_order *order, uint64_t seeds)
 	struct sim_plan plan;
 	struct sum sum = { 0 };
 	double seconds;
-	bool too_many, missed;
+	bool too_many;
 
 	catch_crashes();
 	keep_memory();
@@ -244,15 +215,14 @@ static int run_many(struct sim_order *order, uint64_t seeds)
 	if (order->value[KNOB_forget])
 		printf("# %llu runs have lost flushed writes; %llu have reported a divergence\n",
 		       (unsigned long long)sum.forgot, (unsigned long long)sum.reported);
-	missed = !print_long_batches(&sum, order);
 	printf("# gave up on the linearizability of %llu of %llu runs\n",
 	       (unsigned long long)sum.given_up, (unsigned long long)sum.runs);
 	too_many = sum.given_up > 1 + sum.runs / GIVE_UP;
 	if (too_many)
 		printf("not ok - linearizable: gave up on too many runs\n");
 	printf("%llu passed, %llu failed\n", (unsigned long long)(sum.runs - sum.failed),
-	       (unsigned long long)(sum.failed + too_many + missed));
-	return sum.failed || too_many || missed;
+	       (unsigned long long)(sum.failed + too_many));
+	return sum.failed || too_many;
 }
 
 static int shrink_one(struct sim_order *order)

@@ -148,13 +148,8 @@ struct story;
 	X(bulk_open, 1, 1024, FIXED, 256, 0, "latency: values that each keeps in flight") \
 	X(bulk_length, 1, 32768, FIXED, 32000, 0, "latency: bytes of each of these values") \
 	X(disk_rate, 0, 100000, FIXED, 0, 0, "latency: MB/s that a disk writes; 0: no limit") \
-	X(unfair, 0, 1, FIXED, 0, 0, "latency: 1: no admission control, and no long batches") \
-	X(least_bulk, 0, 100000, FIXED, 0, 0, "latency: target for the bulk writers in MB/s") \
-	X(old_forms, 0, 1000, FAULT, 1, 300, "messages as from 0.8 after a restart, per mille") \
-	X(upgrade, 0, 2, EVENLY, 0, 2, "journals get format 2: 0 never, 1 in the run, 2 before") \
-	X(bursts, 0, 1, FIXED, 0, 0, "1: journals write long batches; fits other knobs to that") \
-	X(deny, 0, 1000, FAULT, 1, 700, "buffers for long batches that are denied, per mille") \
-	X(tear, 0, 1000, FAULT, 1, 300, "nodes crash amid long writes, per mille of ticks")
+	X(unfair, 0, 1, FIXED, 0, 0, "latency: 1: nodes admit all values at once") \
+	X(old_forms, 0, 1000, FAULT, 1, 300, "messages as from 0.8 after a restart, per mille")
 
 /* struct sim_plan - the knobs of a run, each by its name */
 struct sim_plan {
@@ -169,9 +164,6 @@ enum sim_knob {
 #undef X
 	SIM_KNOB_COUNT
 };
-
-/* The values of the knob "upgrade". */
-enum sim_upgrade { UPGRADE_NEVER, UPGRADE_DURING, UPGRADE_BEFORE };
 
 /* The kinds of bulk loads, see bulk.c. */
 enum sim_load {

@@ -48,7 +48,7 @@ void rot_written(struct sim_disk *d, struct extent e)
 /* Check the flag of the batch that was just written, before the checkers see that batch. */
 void rot_inspect(struct sim_disk *d)
 {
-	const uint32_t end = paxos_batch_node((const void *)d->buf);
+	const uint32_t end = be32toh(((const struct paxos_journal_batch *)d->buf)->node);
 	const struct paxos_journal_node *base = (const void *)(d->buf + end);
 	const struct paxos_journal_slot *w;
 	struct paxos_vid id;
@@ -155,9 +155,6 @@ static void strike(struct sim *sim, struct sim_disk *d, struct rng *rng)
 		 (unsigned long long)n, d->node->id, (unsigned long long)block, text[way],
 		 sim->ticks);
 	d->rot.overrule = 0;
-	for (i = 0; i < RECENT; i++)
-		if (covers(d->recent[i], block))
-			disk_count(d, d->recent[i], FATE_DAMAGED);
 	for (i = 0; i < n; i++)
 		rot_block(d, block + i, way, rng);
 }

@@ -208,9 +208,6 @@ static void handle(struct sim *sim, struct sim_event *ev)
 	case SIM_WORKER:
 		node_refill(sim, node, ev->starts);
 		break;
-	case SIM_REKEY:
-		traffic_work(sim, node, ev->starts);
-		break;
 	case SIM_DISK:
 		disk_written(sim, ev);
 		break;
@@ -377,7 +374,6 @@ static void run(struct sim *sim)
 	}
 	if (!sim->failed && sim->calm && rot_unhealed(sim))
 		sim_fail(sim, "disk: node %u does not repair its journal", rot_unhealed(sim)->id);
-	traffic_end(sim);
 	/* A scene of latency ends under load, so its logs differ. */
 	if (!sim->failed && !is_timed(sim))
 		check_end(sim);

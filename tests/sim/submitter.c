@@ -29,8 +29,7 @@ struct sim_submitter {
 
 static void wake(struct sim *sim, struct sim_submitter *m)
 {
-	const uint64_t pause = sim->plan.bursts ? 2 * sim->plan.disk : 200000;
-	uint64_t at = sim->now + 1000 + rng_below(&m->rng, pause);
+	uint64_t at = sim->now + 1000 + rng_below(&m->rng, 200000);
 
 	/*
 	 * In half of the runs with fast rounds, all submitters submit at the same times, so that

@@ -13,9 +13,8 @@ core := $(wildcard $(top)/kmod/core/*.c $(top)/kmod/core/*/*.c)
 suites := $(sort $(shell grep -LP '^\#include <(?!kunit/test\.h|linux/paxos)' \
 	$(wildcard $(top)/tests/kunit/*_kunit.c) /dev/null | grep -v /dev/null))
 own := runner.c port.c
-port := $(addprefix $(top)/userspace/port/,cipher.c xxh64.c)
 
-objects := $(patsubst $(top)/%.c,$(O)/%.o,$(core) $(suites) $(port)) \
+objects := $(patsubst $(top)/%.c,$(O)/%.o,$(core) $(suites) $(top)/userspace/port/cipher.c) \
 	$(patsubst %.c,$(O)/tests/unit/%.o,$(own))
 
 CPPFLAGS := -I. -I$(top)/kmod -I$(top)/kmod/core -I$(top)/uapi -D_GNU_SOURCE -DPAXOS_TEST \

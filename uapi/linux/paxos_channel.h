@@ -258,18 +258,6 @@ struct paxos_channel_scrub {
 };
 
 /**
- * struct paxos_channel_budget - tell how many bytes of undecided values the node admits
- * @call: see &struct paxos_channel_call; the kernel sets all later fields
- * @bytes: the budget, which all programs on the node share. Its change is no news.
- * @extra: the part of @bytes that long journal batches have added, 0 without a bulk load
- */
-struct paxos_channel_budget {
-	struct paxos_channel_call call;
-	__u32 bytes;
-	__u32 extra;
-};
-
-/**
  * struct paxos_channel_entry - a decided entry
  * @size: size of this structure in bytes; a later release may append fields
  * @kind: enum paxos_kind
@@ -455,6 +443,5 @@ struct paxos_channel_holder {
 #define PAXOS_CHANNEL_JOURNAL	_IO(0xbe, 11)
 #define PAXOS_CHANNEL_TURN	_IO(0xbe, 12)
 #define PAXOS_CHANNEL_SCRUB	_IO(0xbe, 13)
-#define PAXOS_CHANNEL_BUDGET	_IO(0xbe, 14)
 
 #endif /* _UAPI_LINUX_PAXOS_CHANNEL_H */

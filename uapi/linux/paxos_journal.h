@@ -7,8 +7,6 @@
  * A batch is one write. It contains the slots that have changed, and the whole state of the node
  * apart from its log. Numbers are big-endian and naturally aligned, and padding is zero. Checksums
  * are SipHash-1-3 with the id of the journal as the key. See Documentation/spec/storage.rst.
- *
- * Version 2 adds long batches and a faster checksum. It may also contain batches of version 1.
  */
 #ifndef _UAPI_LINUX_PAXOS_JOURNAL_H
 #define _UAPI_LINUX_PAXOS_JOURNAL_H
@@ -17,18 +15,16 @@
 #include <linux/paxos_wire.h>
 
 #define PAXOS_JOURNAL_MAGIC	0x7061786f736a6e6cULL	/* "paxosjnl" */
-#define PAXOS_JOURNAL_VERSION	1	/* of a new journal */
-#define PAXOS_JOURNAL_LATEST	2	/* the highest version */
+#define PAXOS_JOURNAL_VERSION	1
 #define PAXOS_JOURNAL_BLOCK	4096	/* bytes of a block */
 #define PAXOS_JOURNAL_SUPERS	2	/* superblocks, at the beginning */
-#define PAXOS_JOURNAL_BATCH	64	/* maximum number of blocks in a short batch */
-#define PAXOS_JOURNAL_LONG	1024	/* and in a long one */
+#define PAXOS_JOURNAL_BATCH	64	/* maximum number of blocks in a batch */
 #define PAXOS_JOURNAL_REPAIRS	3	/* offset in &paxos_journal_super.pad */
 
 /**
  * struct paxos_journal_super - where the journal begins
  * @magic: PAXOS_JOURNAL_MAGIC
- * @version: PAXOS_JOURNAL_VERSION to PAXOS_JOURNAL_LATEST
+ * @version: PAXOS_JOURNAL_VERSION
  * @group: id of the group
  * @node: node id, 0 = no node has used the journal
  * @pad: zero up to PAXOS_JOURNAL_REPAIRS. Then follows a __be32 that says how often the node has
@@ -61,21 +57,13 @@ struct paxos_journal_super {
 	__be64	checksum;
 };
 
-/* The bits of &paxos_journal_batch.length and &paxos_journal_batch.node that count bytes. */
-#define PAXOS_JOURNAL_BYTES	0x00ffffffU
-/* The other bits of the length are zero in version 1. */
-#define PAXOS_JOURNAL_XXH64	0x80000000U	/* XXH64 reduces the batch for its checksum */
-#define PAXOS_JOURNAL_LONG_NEXT	0x40000000U	/* the next batch may be long */
-
 /**
  * struct paxos_journal_batch - the header of a batch; the slots and the node's state follow it
  * @checksum: checksum of the rest of the batch, from the next field up to offset @length
  * @before: @checksum of the previous batch
  * @number: number of the batch, one higher than that of the previous batch
- * @length: length of the batch in bytes, with PAXOS_JOURNAL_XXH64 and PAXOS_JOURNAL_LONG_NEXT; the
- *	rest of the last block is zero
- * @node: offset of the &struct paxos_journal_node in the batch; the slots end at this offset. In a
- *	long batch, the highest byte is a checksum of @before, @number and @length.
+ * @length: length of the batch in bytes; the rest of the last block is zero
+ * @node: offset of the &struct paxos_journal_node in the batch; the slots end at this offset
  *
  * A batch is never split by the end of the ring. If fewer than PAXOS_JOURNAL_BATCH blocks are left
  * before that end, the batch begins at the first block of the ring.

@@ -977,19 +977,6 @@ struct paxosnl_info {
 enum paxosnl_status paxosnl_log_info(struct paxosnl_log *log, struct paxosnl_info *info);
 
 /**
- * paxosnl_log_budget - tell how many bytes of undecided values this node admits
- * @log: the handle
- * @bytes: set to the budget, which all programs on the node share
- * @extra: set to the part of it that long journal batches have added, 0 without a bulk load
- *
- * More bytes in flight gain no throughput, and only delay the handle's later values. No event tells
- * of a change, so ask again after some milliseconds. The program needs the right to read the log.
- *
- * Return: as paxosnl_log_info(); a module of release 0.8 fails the call with ENOTTY.
- */
-enum paxosnl_status paxosnl_log_budget(struct paxosnl_log *log, uint32_t *bytes, uint32_t *extra);
-
-/**
  * paxosnl_log_recovery - tell which restore or recovery the application has passed last
  * @log: a handle with an application
  * @instance: set to the instance at which the log went on after that recovery, 0 = there was none

@@ -2,14 +2,12 @@
 /* Replaces the files of the module that are about a host: its memory, timers, sockets and links. */
 #include "control/peer.h"
 #include "core/state/submission.h"
-#include "crypto/aes_gcm.h"
 #include "crypto/universal.h"
 #include "crypto/wipe.h"
 #include "group/quota.h"
 #include "group/timer.h"
 #include "input/journal_work.h"
 #include "input/receive.h"
-#include "input/traffic_work.h"
 #include "memory/scratch.h"
 #include "memory/slab.h"
 #include "net/backlog.h"
@@ -136,7 +134,6 @@ struct paxos_backlog *paxos_backlog_alloc(void)
 
 /* The sandbox has no quotas, sockets, routes or threads. Without an epoch, a leader never rests. */
 RETURN(0, int, paxos_quota_add_group, struct paxos_net *home, struct netlink_ext_ack *extack)
-RETURN(true, bool, paxos_quota_allows_format_2, void)
 IGNORE(paxos_quota_del_group, struct paxos_net *home)
 IGNORE(paxos_timer_init, struct paxos_group *group)
 IGNORE(paxos_timer_end, struct paxos_group *group)
@@ -155,9 +152,6 @@ RETURN(0, int, paxos_addr_check_public, struct net *net, const struct paxos_addr
 RETURN(false, bool, paxos_universal_exists, void)
 RETURN(0, int, paxos_universal_set, struct paxos_keyring *ring, u8 i, const struct paxos_key *key)
 IGNORE(paxos_universal_free, struct paxos_keyring *ring)
-RETURN(false, bool, paxos_gcm_exists, void)
-IGNORE(paxos_gcm_free, struct paxos_traffic_key *key)
-IGNORE(paxos_traffic_work, struct work_struct *work)
 IGNORE(paxos_wipe_cpus, void)
 RETURN(0, u64, paxos_remote_epoch, struct paxos_net *home)
 IGNORE(paxos_remote_end_epoch, struct paxos_net *home)

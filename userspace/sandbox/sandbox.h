@@ -54,8 +54,8 @@ struct net {
 	struct paxos_journal journal;
 	u64 freed;
 	struct paxos_restore restore;
-	u64 zeros[PAXOS_LONG_BYTES / sizeof(u64)];
-	u8 block[PAXOS_LONG_BYTES] __attribute__((aligned(8)));
+	u64 zeros[PAXOS_BATCH_BYTES / sizeof(u64)];
+	u8 block[PAXOS_BATCH_BYTES] __attribute__((aligned(8)));
 };
 
 /* nodes.c */

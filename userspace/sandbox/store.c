@@ -69,7 +69,7 @@ int paxos_store_open(struct paxos_group *group, u32 fd, const char *path,
 	if (error)
 		return error;
 	net->group = group;
-	net->journal = (struct paxos_journal){ .buf = net->block, .has_long_buf = true };
+	net->journal = (struct paxos_journal){ .buf = net->block };
 	*r = (struct paxos_restore){ .reader.disk = &net->disk, .refill = disk_refill };
 	error = paxos_restore(&group->core, &net->journal, r);
 	if (error)

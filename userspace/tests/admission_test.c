@@ -72,7 +72,7 @@ static void submit(void)
 	struct fair_item *turn;
 
 	while ((turn = fair_first(&w.queue)) && w.budget.flying < CEILING &&
-	       (!w.has_budget || budget_is_open(&w.budget, 0))) {
+	       (!w.has_budget || budget_is_open(&w.budget))) {
 		struct value *v = container_of(turn, struct value, turn);
 
 		fair_take(&w.queue);
@@ -166,17 +166,7 @@ static void refusal_does_not_lift_the_budget(void)
 	budget_end_burst(&b, SECOND);
 	budget_note_done(&b, 1000, SECOND, 50000);
 	budget_note_sent(&b, BUDGET_LEAST + 2000);
-	check(!budget_is_open(&b, 0));
-}
-
-static void extra_of_the_node_lifts_the_budget(void)
-{
-	struct budget b = { 0 };
-
-	budget_note_sent(&b, BUDGET_LEAST + MIB - 1);
-	check(!budget_is_open(&b, 0) && budget_is_open(&b, MIB));
-	budget_note_sent(&b, 1);
-	check(!budget_is_open(&b, MIB));
+	check(!budget_is_open(&b));
 }
 
 /* The letter of an item is its owner. Returns the items in the order of their turns. */
@@ -221,6 +211,5 @@ int main(void)
 	run(cancelled_item_costs_no_turn);
 	run(short_command_passes_a_flood_that_keeps_its_rate);
 	run(refusal_does_not_lift_the_budget);
-	run(extra_of_the_node_lifts_the_budget);
 	return finish();
 }

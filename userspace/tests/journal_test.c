@@ -40,7 +40,7 @@ static void later_version_is_refused_and_stays(void)
 	w.checksum = htobe64(paxos_digest_bytes(w.id, &w, summed));
 	check(pwrite(fd, &w, sizeof(w), 0) == sizeof(w) && !close(fd) && !system("cp j copy"));
 	check(journal("check j") == EXIT_REFUSED);
-	check(!system("grep -q 'version 7, and this release reads up to version 2' said"));
+	check(!system("grep -q 'version 7, and this release reads version 1' said"));
 	check(journal("create j size 8M") == EXIT_REFUSED && !system("cmp j copy"));
 }
 

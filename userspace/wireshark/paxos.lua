@@ -68,7 +68,7 @@ define(8, "uint64", [[membership sequence prefix trim saved batch seen from page
 	number point base epoch echo_number decided.first decided.upto entry.instance entry.sequence
 	jump.last jump.next change.base]])
 define(8, "uint64", [[tag hash nonce echo hears epoch_id run_id echo_run_id features options.voters
-	entry.client entry.digest wanted salt installed cipher.salt cipher.hash]], base.HEX)
+	entry.client entry.digest wanted]], base.HEX)
 define(16, "bytes", "incarnation identity origin voter.incarnation seat.incarnation")
 define(16, "bytes", "cipher.tag cipher.nonce")
 define(nil, "bytes", "entry.bytes cipher.bytes")
@@ -79,8 +79,7 @@ define(1, "bool", [[flags.universal flags.manual flags.journal flags.silenced fl
 	flags.single flags.more flags.kept flags.again flags.run flags.batch flags.last flags.answer
 	flags.resign flags.full flags.closed flags.drain options.fast entry.chosen entry.inline
 	entry.next entry.part flags.lost flags.stop flags.votes flags.stream flags.encrypted
-	flags.encrypt flags.voted flags.loyal flags.poll flags.lacks flags.round flags.keep
-	flags.gcm flags.traffic]])
+	flags.encrypt flags.voted flags.loyal flags.poll flags.lacks flags.round flags.keep]])
 
 local ballots = "ballot highest follows promised decided.ballot entry.ballot change.highest"
 
@@ -283,10 +282,6 @@ local function read_pull(r)
 	read(r, r.at < r.stop and "wanted stream flags(lost,stop,votes) 3" or "")
 end
 
-local function read_salts(r)
-	read(r, r.got["flags.traffic"] and "salt installed" or "")
-end
-
 local function skip_zeros(r)
 	take(r, r.stop - r.at)
 end
@@ -295,7 +290,7 @@ end
 local accept = { "ballot", read_decided, "entries flags(more,kept,again,voted) 5", read_entries }
 local bodies = {
 	HELLO = { read_options, [[prefix trim hash highest follows nonce echo hears saved batch seen
-		state flags(manual,journal,silenced,encrypt,traffic) newest_key above]], read_salts },
+		state flags(manual,journal,silenced,encrypt) newest_key above]] },
 	INIT = { read_options, "voters flags(live) jumps 5", read_founders },
 	PREPARE = { "ballot nonce from page flags(single) 7" },
 	PROMISE = { "ballot nonce from page upto trim entries flags(single,more) 5", read_entries },
@@ -325,8 +320,7 @@ local function read_encrypted(r, size)
 		error(problems.malformed)
 	end
 	r.tree:add(fields["cipher.bytes"].field, take(r, size))
-	read(r, "cipher.tag")
-	read(r, r.got["flags.gcm"] and "cipher.salt cipher.hash" or "cipher.nonce")
+	read(r, "cipher.tag cipher.nonce")
 end
 
 local function read_message(r)
@@ -340,7 +334,7 @@ local function read_message(r)
 		read(r, "type flags(answer) length")
 	else
 		read(r, "sender key group incarnation identity membership boot")
-		read(r, "type flags(universal,encrypted,gcm) length sequence")
+		read(r, "type flags(universal,encrypted) length sequence")
 	end
 	if not types[r.got.type] then
 		error(problems.unknown)

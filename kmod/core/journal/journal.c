@@ -24,21 +24,12 @@ static_assert(sizeof(struct paxos_journal_node) +
 #define SLICE_BYTES	32768
 
 /*
- * The slots in a short batch may take ROOM bytes. While the log is being copied (see struct
- * paxos_journal_copy), the changed slots may take only 1/NEW_SHARE of a batch, and the remaining
+ * The slots in a batch may take ROOM bytes. While the log is being copied (see struct
+ * paxos_journal_copy), the changed slots may take only ROOM_NEW of these bytes, and the remaining
  * bytes are for the copied slots. See paxos_ring_least().
  */
 #define ROOM		(PAXOS_BATCH_BYTES - PAXOS_BATCH_NODE_MAX)
-#define NEW_SHARE	4
-
-/* A bulk load lasts for this many batches after the last one that would fill a short batch. */
-#define BULK_BATCHES	64
-
-/*
- * A full log stops all programs, and a trim takes dozens of writes. With no more free room than
- * this, votes get only short batches, whose rate a trim keeps up with.
- */
-#define TRIM_ROOM	(16U << 20)
+#define ROOM_NEW	(ROOM / 4)
 
 /*
  * A virtual machine that was cloned or restored must not write. Its disk may contain batches that
@@ -69,7 +60,7 @@ u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_cor
 		return U64_MAX;
 	if (core->awaited > core->durable || j->pass.next || j->copy.from.number || j->supers ||
 	    j->wanted > j->ring.blocks || paxos_journal_is_damaged(j) ||
-	    j->fill_to > j->ring.head.place || core->journal_version > j->ring.version)
+	    j->fill_to > j->ring.head.place)
 		return 0;
 	return has_news(j, core) ? j->at + PAXOS_JOURNAL_IDLE_MS : U64_MAX;
 }
@@ -224,10 +215,9 @@ static void grow_ring(struct paxos_journal *j)
 bool paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *damage)
 {
 	struct paxos_ring *ring = &j->ring;
-	const u64 near = ring->head.place + paxos_ring_end_blocks(ring);
 
 	/* A position from before the ring has grown may be anywhere. */
-	if (damage->unreadable_end < near + PAXOS_JOURNAL_BATCH)
+	if (damage->unreadable_end < ring->head.place + PAXOS_END_BLOCKS + PAXOS_JOURNAL_BATCH)
 		j->fill_to = max(j->fill_to, damage->unreadable_end);
 	if (damage->batch >= ring->tail.number && damage->batch > j->damaged) {
 		j->damaged = damage->batch;
@@ -251,37 +241,12 @@ static bool needs_copy(const struct paxos_journal *j)
 	       (j->grow_to > j->ring.blocks && is_wrapped(&j->ring));
 }
 
-/* Get the number of blocks that a batch may have under a bulk load. */
-static u32 longest_batch(const struct paxos_journal *j)
-{
-	return min(paxos_ring_longest(&j->ring), max_t(u32, j->timely, PAXOS_JOURNAL_BATCH));
-}
-
-/* The end of the ring shortens a long batch, so the rule for the wrap is that of version 1. */
-static u32 batch_room(const struct paxos_journal *j)
-{
-	const struct paxos_ring *ring = &j->ring;
-
-	if (!j->long_next || !j->has_long_buf)
-		return ROOM;
-	return (u32)min_t(u64, longest_batch(j), paxos_ring_left(ring, ring->head.place)) *
-	       PAXOS_JOURNAL_BLOCK - PAXOS_BATCH_NODE_MAX;
-}
-
-static bool is_log_crowded(const struct paxos_log *log)
-{
-	return paxos_log_used(log) + TRIM_ROOM >= log->pool->limit;
-}
-
 static void begin_batch(struct paxos_journal *j, const struct paxos_core *core)
 {
 	const struct paxos_ring *ring = &j->ring;
 
 	paxos_journal_add_cut(j, &ring->head);
 	j->length = sizeof(struct paxos_journal_batch);
-	j->changed = j->length;
-	j->room = batch_room(j);
-	j->vote_room = j->room > ROOM && is_log_crowded(&core->log) ? ROOM : j->room;
 	if (!j->pass.next) {
 		j->pass.record = core->record;
 		j->pass.prefix = core->log.prefix;
@@ -351,21 +316,15 @@ static void put_memberships(struct paxos_journal *j, const struct paxos_core *co
 		};
 
 		if (slot.chosen)
-			PAXOS_VIOLATED(!put_slot(j, &slot, j->node + PAXOS_BATCH_NODE_MAX));
+			put_slot(j, &slot, PAXOS_BATCH_BYTES);
 	}
-}
-
-/* Get the part of @room that the changed slots may take. */
-static u32 changed_room(const struct paxos_journal *j, u32 room)
-{
-	return j->copy.from.number ? room / NEW_SHARE : room;
 }
 
 /* Put the pass's changed slots into the batch. Returns false if @budget or @slice is used up. */
 static bool put_changed(struct paxos_journal *j, const struct paxos_core *core, int *budget,
 			u32 slice)
 {
-	const u32 room = changed_room(j, j->room), vote_room = changed_room(j, j->vote_room);
+	const u32 room = j->copy.from.number ? ROOM_NEW : ROOM;
 	struct paxos_journal_pass *pass = &j->pass;
 
 	pass->next = max(pass->next, core->log.trim + 1);
@@ -377,11 +336,8 @@ static bool put_changed(struct paxos_journal *j, const struct paxos_core *core, 
 		slot = paxos_log_find(&core->log, pass->next);
 		if (!slot || slot->record <= core->durable)
 			continue;
-		if (j->unused && j->length > ROOM - j->unused)
+		if (j->length > ROOM - j->unused || !put_slot(j, slot, room))
 			break;
-		if (!put_slot(j, slot, slot->chosen ? room : vote_room))
-			break;
-		j->changed = j->length;
 		if (slot->record <= pass->record)
 			pass->newest = max(pass->newest, slot->record);
 	}
@@ -445,25 +401,6 @@ static void end_slots(struct paxos_journal *j, const struct paxos_core *core)
 		pass->next = 0;
 }
 
-/* A copy makes a batch long only as far as the changed slots need it, because commits wait. */
-static u32 copy_room(const struct paxos_journal *j)
-{
-	return min(j->room, max_t(u32, ROOM, NEW_SHARE * j->changed));
-}
-
-/* P32: a start must be able to read more blocks after a batch that allows a long one. */
-static void note_load(struct paxos_journal *j)
-{
-	const u32 room = changed_room(j, ROOM);
-
-	if (j->changed + paxos_ring_slot_size(PAXOS_VALUE_MAX) > room &&
-	    paxos_ring_longest(&j->ring) > PAXOS_JOURNAL_BATCH)
-		j->bulk_left = BULK_BATCHES;
-	else if (j->bulk_left)
-		j->bulk_left = j->fresh ? j->bulk_left - 1 : 0;
-	j->long_next = j->bulk_left && j->has_long_buf;
-}
-
 /*
  * P33a: the last part of each batch contains the whole state of the node, except for the slots. The
  * protocol calls this part of the batch the base record.
@@ -511,23 +448,6 @@ static void put_node(struct paxos_journal *j, const struct paxos_core *core)
 	memcpy(j->buf + j->node, &w, sizeof(w));
 }
 
-/* Replace the buffer between two writes. See paxos_journal_wants_long(). */
-void paxos_journal_set_buffer(struct paxos_journal *j, u8 *buf, bool is_long)
-{
-	j->buf = buf;
-	j->has_long_buf = is_long;
-	j->zeros = 0;
-}
-
-/* Both superblocks name the new version before a batch uses it, so release 0.8 never reads one. */
-static void upgrade_format(struct paxos_journal *j, const struct paxos_core *core)
-{
-	if (core->journal_version <= j->ring.version || j->supers || j->length)
-		return;
-	j->ring.version = core->journal_version;
-	j->supers = PAXOS_JOURNAL_SUPERS;
-}
-
 /**
  * paxos_journal_fill - put the next part of the next write into the buffer
  * @j: the journal; no write is in flight
@@ -547,7 +467,6 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 	const struct paxos_slot *slot;
 	int n = SLICE_SLOTS;
 
-	upgrade_format(j, core);
 	if (j->supers)
 		return true;
 	if (!j->length)
@@ -564,7 +483,7 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 		if (!n-- || j->length > slice)
 			return false;
 		slot = paxos_log_find(log, copy->next);
-		if (slot && !put_slot(j, slot, copy_room(j)))
+		if (slot && !put_slot(j, slot, ROOM))
 			break;
 	}
 	if (copy->next <= log->trim)
@@ -572,7 +491,6 @@ bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core)
 	if (!find_release(&j->pass, core, &n))
 		return false;
 	end_slots(j, core);
-	note_load(j);
 	put_node(j, core);
 	return true;
 }
@@ -609,25 +527,9 @@ int paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n)
 	} else {
 		pad_batch(j);
 		*block = paxos_ring_block(&j->ring, j->ring.head.place);
-		*n = paxos_ring_append(&j->ring, j->buf, j->node, j->length, j->long_next);
+		*n = paxos_ring_append(&j->ring, j->buf, j->node, j->length);
 	}
 	return *n ? 0 : -ENOSPC;
-}
-
-/*
- * Scale the last write to PAXOS_JOURNAL_LONG_MS. Its time includes the flush, so the estimate stays
- * on the safe side when it rises. A small write says little about the disk's throughput.
- */
-static void measure_disk(struct paxos_journal *j, u32 bytes, u32 ms)
-{
-	u32 blocks = bytes / PAXOS_JOURNAL_BLOCK;
-
-	if (blocks < PAXOS_JOURNAL_BATCH / 2)
-		return;
-	blocks = blocks * PAXOS_JOURNAL_LONG_MS / max(ms, 1U);
-	/* A cache or a burst allowance may have taken a short write, so grow in steps. */
-	blocks = min(blocks, 4 * bytes / PAXOS_JOURNAL_BLOCK);
-	j->timely = ms > PAXOS_JOURNAL_LONG_MS ? min(j->timely, blocks) : max(j->timely, blocks);
 }
 
 /**
@@ -645,8 +547,6 @@ static void measure_disk(struct paxos_journal *j, u32 bytes, u32 ms)
  */
 void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxos_event *ev)
 {
-	const u32 bytes = j->length;
-
 	memset(ev, 0, sizeof(*ev));
 	j->length = 0;
 	if (error) {
@@ -658,10 +558,6 @@ void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxo
 	ev->type = PAXOS_EVENT_DURABLE;
 	ev->durable = j->durable;
 	ev->durable.ms = (u32)min_t(u64, now - j->at, U32_MAX);
-	measure_disk(j, bytes, ev->durable.ms);
-	ev->durable.bytes = bytes;
-	if (j->bulk_left)
-		ev->durable.longest = j->vote_room + PAXOS_BATCH_NODE_MAX;
 	j->at = now;
 	if (j->supers) {
 		j->supers--;

@@ -18,9 +18,6 @@
  */
 #define PAXOS_JOURNAL_IDLE_MS	100
 
-/* A long batch is shortened so that its write takes about this long, and passes for no hang. */
-#define PAXOS_JOURNAL_LONG_MS	100
-
 /**
  * struct paxos_journal_pass - a pass, which writes all changed slots in one or more batches
  * @record: the pass makes the records up to this one durable
@@ -77,15 +74,8 @@ struct paxos_journal_cut {
  *	If that is not enough, a copy of the log begins.
  * @unused: a batch takes no further changed slot once less than this much room is left; tests raise
  *	it to get many short batches
- * @buf: memory for the write; the caller provides PAXOS_BATCH_BYTES, and after paxos_restore()
- *	changes it only with paxos_journal_set_buffer()
- * @has_long_buf: @buf has PAXOS_LONG_BYTES
- * @bulk_left: the journal counts as under a bulk load for this many further batches
- * @long_next: the last batch has allowed the next one to be long
- * @timely: number of blocks that the disk is expected to write within PAXOS_JOURNAL_LONG_MS
- * @room: bytes that the slots of the batch in @buf may take
- * @vote_room: bytes up to which that batch takes slots that are not decided
- * @changed: length of that batch after its last changed slot
+ * @buf: memory of PAXOS_BATCH_BYTES for the write; the caller provides it, and must not change it
+ *	after paxos_restore()
  * @length: length of the batch in @buf in bytes, 0 = none was begun
  * @zeros: this many bytes at the end of the first block of @buf are known to be zero
  * @node: offset of &struct paxos_journal_node in that batch
@@ -112,13 +102,6 @@ struct paxos_journal {
 	u64 copy_above;
 	u32 unused;
 	u8 *buf;
-	bool has_long_buf;
-	u8 bulk_left;
-	bool long_next;
-	u32 timely;
-	u32 room;
-	u32 vote_room;
-	u32 changed;
 	u32 length;
 	u32 zeros;
 	u32 node;
@@ -142,12 +125,6 @@ static inline bool paxos_journal_has_backlog(const struct paxos_journal *j)
 	return j->pass.next || j->durable.record < j->pass.record || j->copy.from.number;
 }
 
-/* Should the buffer have PAXOS_LONG_BYTES? Without that, the journal works with short batches. */
-static inline bool paxos_journal_wants_long(const struct paxos_journal *j)
-{
-	return j->bulk_left;
-}
-
 static inline bool paxos_journal_is_damaged(const struct paxos_journal *j)
 {
 	return j->damaged >= j->ring.tail.number;
@@ -157,7 +134,6 @@ u64 paxos_journal_deadline(const struct paxos_journal *j, const struct paxos_cor
 void paxos_journal_add_cut(struct paxos_journal *j, const struct paxos_ring_mark *at);
 void paxos_journal_free(struct paxos_journal *j);
 bool __must_check paxos_journal_repair(struct paxos_journal *j, const struct paxos_damage *damage);
-void paxos_journal_set_buffer(struct paxos_journal *j, u8 *buf, bool is_long);
 bool paxos_journal_fill(struct paxos_journal *j, const struct paxos_core *core);
 int __must_check paxos_journal_seal(struct paxos_journal *j, u64 now, u64 *block, u32 *n);
 void paxos_journal_done(struct paxos_journal *j, int error, u64 now, struct paxos_event *ev);

@@ -136,7 +136,7 @@ static int restore_slots(struct paxos_restore *r, struct paxos_core *core, struc
 		if (err <= 0)
 			return err ? err : restore_refuse(r, WHY_CHANGED);
 		memcpy(&head, batch, sizeof(head));
-		for (at = sizeof(head); at < paxos_batch_node(&head);
+		for (at = sizeof(head); at < be32_to_cpu(head.node);
 		     at += paxos_ring_slot_size(be32_to_cpu(w.length))) {
 			memcpy(&w, batch + at, sizeof(w));
 			err = restore_slot(r, core, &w, batch + at + sizeof(w));
@@ -411,8 +411,6 @@ static int write_boot(struct paxos_restore *r, struct paxos_core *core, struct p
 		paxos_journal_done(j, err, core->now, &ev);
 	}
 	j->fresh = true;
-	/* The clock has stood still, so these writes say nothing about the disk's speed. */
-	j->timely = 0;
 	if (err)
 		r->reader.why = "the disk cannot write the journal";
 	return err;

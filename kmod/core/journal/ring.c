@@ -17,9 +17,6 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
  */
 #define SLACK		(16ULL * PAXOS_BATCH_BYTES)
 
-/* A long batch has at most 1/LONG_SHARE of the ring. See paxos_ring_least(). */
-#define LONG_SHARE	32
-
 /* A disk that fails more reads is dead, and each further read may take seconds. */
 #define UNREADABLE_MAX	128
 
@@ -28,8 +25,6 @@ static_assert(sizeof(struct paxos_journal_member) == 32, "no holes");
 
 const char paxos_ring_damaged[] =
 	"the journal is damaged: replace it by a new one";
-const char paxos_ring_no_memory[] =
-	"there is no memory to read the journal";
 const char paxos_ring_invalid[] =
 	"the journal contradicts itself: replace it by a new one";
 
@@ -46,9 +41,7 @@ const char paxos_ring_invalid[] =
  *   memory.
  * - The batches of the copy also store the slots that change in the meantime. The changed slots
  *   take at most a quarter of each batch. The copied slots fill the rest. So all batches of the
- *   copy together need less than 1.7 times the log-size, which is 0.43 of the ring.
- * - The batch before the copy and the last batch of the copy may be long. They add at most 1/32 of
- *   the ring each.
+ *   copy together need less than twice the log-size.
  *
  * Half of the ring is therefore enough for the copy, even if the log is full.
  *
@@ -70,22 +63,8 @@ u64 paxos_ring_log_size(u64 bytes)
 	return bytes > SLACK ? (bytes - SLACK) / 4 : 0;
 }
 
-/* Get the number of blocks in the longest batch that may be written to @ring. */
-u32 paxos_ring_longest(const struct paxos_ring *ring)
-{
-	const u64 share = ring->version > 1 ? ring->blocks / LONG_SHARE : 0;
-
-	return (u32)max_t(u64, min_t(u64, share, PAXOS_JOURNAL_LONG), PAXOS_JOURNAL_BATCH);
-}
-
-/* Get the number of blocks after the head that a start may have to read, after any batch. P32 */
-u32 paxos_ring_end_blocks(const struct paxos_ring *ring)
-{
-	return paxos_ring_longest(ring) + PAXOS_JOURNAL_BATCH;
-}
-
 /**
- * paxos_ring_make - begin an empty journal, which release 0.8 can read
+ * paxos_ring_make - begin an empty journal
  * @ring: filled in
  * @id: random number
  * @blocks: length of the journal in blocks, including its superblocks
@@ -95,7 +74,6 @@ void paxos_ring_make(struct paxos_ring *ring, const u8 id[16], u64 blocks)
 	memset(ring, 0, sizeof(*ring));
 	memcpy(ring->id, id, sizeof(ring->id));
 	ring->blocks = blocks - PAXOS_JOURNAL_SUPERS;
-	ring->version = PAXOS_JOURNAL_VERSION;
 	ring->tail.number = 1;
 	ring->head = ring->tail;
 }
@@ -105,51 +83,9 @@ static u64 super_checksum(const struct paxos_journal_super *w)
 	return paxos_digest_bytes(w->id, w, offsetof(struct paxos_journal_super, checksum));
 }
 
-/*
- * Continue @hash with the piece of a batch that begins at the offset @at. Each piece has the length
- * of a short batch, so a scrub needs no long buffer.
- */
-static u64 hash_piece(u64 hash, const u8 *piece, u32 at, const struct paxos_journal_batch *w)
+static u64 batch_checksum(const struct paxos_ring *ring, const u8 *batch, u32 length)
 {
-	const u32 length = min_t(u32, paxos_batch_length(w) - at, PAXOS_BATCH_BYTES);
-	const u32 skip = at ? 0 : sizeof(w->checksum);
-
-	return xxh64(piece + skip, length - skip, hash);
-}
-
-/* The keyed hash keeps the bytes of a value from passing for a batch. */
-static u64 finish_checksum(const struct paxos_ring *ring, u64 hash)
-{
-	const __be64 bytes = cpu_to_be64(hash);
-
-	return paxos_digest_bytes(ring->id, &bytes, sizeof(bytes));
-}
-
-static u64 batch_checksum(const struct paxos_ring *ring, const u8 *batch,
-			  const struct paxos_journal_batch *w)
-{
-	const u32 length = paxos_batch_length(w), skip = sizeof(w->checksum);
-	u64 hash = 0;
-	u32 at;
-
-	if (!(be32_to_cpu(w->length) & PAXOS_JOURNAL_XXH64))
-		return paxos_digest_bytes(ring->id, batch + skip, length - skip);
-	for (at = 0; at < length; at += PAXOS_BATCH_BYTES)
-		hash = hash_piece(hash, batch + at, at, w);
-	return finish_checksum(ring, hash);
-}
-
-/*
- * Get the highest byte of @w->node in a long batch. A start looks for batches in all blocks, so
- * values that resemble the header of a long one could make it read 4 MiB for each block.
- */
-static u32 header_checksum(const struct paxos_ring *ring, const struct paxos_journal_batch *w)
-{
-	const size_t from = offsetof(struct paxos_journal_batch, before);
-	const size_t to = offsetof(struct paxos_journal_batch, node);
-
-	return (u32)paxos_digest_bytes(ring->id, (const u8 *)w + from, to - from) &
-	       ~PAXOS_JOURNAL_BYTES;
+	return paxos_digest_bytes(ring->id, batch + sizeof(__be64), length - sizeof(__be64));
 }
 
 /**
@@ -165,7 +101,7 @@ u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block)
 	const __be32 repairs = cpu_to_be32(ring->repairs);
 	struct paxos_journal_super w = {
 		.magic = cpu_to_be64(PAXOS_JOURNAL_MAGIC),
-		.version = cpu_to_be32(ring->version),
+		.version = cpu_to_be32(PAXOS_JOURNAL_VERSION),
 		.group = cpu_to_be32(ring->group),
 		.node = ring->node,
 		.generation = cpu_to_be64(ring->generation + 1),
@@ -190,7 +126,7 @@ static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_bat
 
 	ring->before = be64_to_cpu(w->checksum);
 	head->number++;
-	head->place += paxos_batch_blocks(w);
+	head->place += DIV_ROUND_UP(be32_to_cpu(w->length), PAXOS_JOURNAL_BLOCK);
 	if (paxos_ring_left(ring, head->place) < PAXOS_JOURNAL_BATCH)
 		head->place += paxos_ring_left(ring, head->place);
 }
@@ -201,28 +137,23 @@ static void ring_advance(struct paxos_ring *ring, const struct paxos_journal_bat
  * @batch: the batch; this function fills in its header
  * @node: offset of the &struct paxos_journal_node in @batch
  * @length: length of @batch in bytes
- * @long_next: the next batch may be long
  *
  * Return: number of blocks to write, or 0 if they would overwrite a batch that is needed. P33a
  */
-u32 paxos_ring_append(struct paxos_ring *ring, u8 *batch, u32 node, u32 length, bool long_next)
+u32 paxos_ring_append(struct paxos_ring *ring, u8 *batch, u32 node, u32 length)
 {
 	const u32 blocks = DIV_ROUND_UP(length, PAXOS_JOURNAL_BLOCK);
-	const u32 flags = (ring->version > 1 ? PAXOS_JOURNAL_XXH64 : 0) |
-			  (long_next ? PAXOS_JOURNAL_LONG_NEXT : 0);
 	struct paxos_journal_batch w = {
 		.before = cpu_to_be64(ring->before),
 		.number = cpu_to_be64(ring->head.number),
-		.length = cpu_to_be32(length | flags),
+		.length = cpu_to_be32(length),
 		.node = cpu_to_be32(node),
 	};
 
 	if (ring->head.place + blocks > ring->tail.place + ring->blocks)
 		return 0;
-	if (blocks > PAXOS_JOURNAL_BATCH)
-		w.node |= cpu_to_be32(header_checksum(ring, &w));
 	memcpy(batch, &w, sizeof(w));
-	w.checksum = cpu_to_be64(batch_checksum(ring, batch, &w));
+	w.checksum = cpu_to_be64(batch_checksum(ring, batch, length));
 	memcpy(batch, &w, sizeof(w));
 	ring_advance(ring, &w);
 	return blocks;
@@ -240,7 +171,7 @@ static int read_blocks(struct paxos_ring_reader *reader, u64 block, u32 n)
 
 	reader->n = 0;
 	if (err)
-		reader->why = err == -ENOMEM ? paxos_ring_no_memory : WHY_UNREADABLE;
+		reader->why = WHY_UNREADABLE;
 	return err;
 }
 
@@ -251,7 +182,6 @@ static void take_super(struct paxos_ring *ring, const struct paxos_journal_super
 	memcpy(ring->id, w->id, sizeof(ring->id));
 	ring->group = be32_to_cpu(w->group);
 	ring->node = w->node;
-	ring->version = (u8)be32_to_cpu(w->version);
 	memcpy(&repairs, w->pad + PAXOS_JOURNAL_REPAIRS, sizeof(repairs));
 	ring->repairs = be32_to_cpu(repairs);
 	ring->generation = be64_to_cpu(w->generation);
@@ -268,9 +198,6 @@ void paxos_ring_rewind(struct paxos_ring *ring, struct paxos_ring_reader *reader
 	reader->failed = 0;
 	reader->unreadable = 0;
 	reader->boot = 0;
-	/* The batch before the tail is gone, and so is its flag. */
-	reader->long_next = ring->tail.number > 1;
-	memset(&reader->decoy, 0, sizeof(reader->decoy));
 	memset(&reader->gaps, 0, sizeof(reader->gaps));
 }
 
@@ -307,7 +234,7 @@ int paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader)
 		why = WHY_DAMAGED;
 		if (be64_to_cpu(w.checksum) != super_checksum(&w))
 			continue;
-		if (!w.version || be32_to_cpu(w.version) > PAXOS_JOURNAL_LATEST) {
+		if (be32_to_cpu(w.version) != PAXOS_JOURNAL_VERSION) {
 			reader->version = be32_to_cpu(w.version);
 			return reader_refuse(reader, "the journal has a later format: install a later release");
 		}
@@ -337,7 +264,7 @@ static int load_blocks(const struct paxos_ring *ring, struct paxos_ring_reader *
 {
 	while (place < reader->place || place + n > reader->place + reader->n) {
 		const u32 most = (u32)min_t(u64, paxos_ring_left(ring, place), PAXOS_JOURNAL_BATCH);
-		const u32 count = place < reader->failed ? n : max(n, most);
+		const u32 count = place < reader->failed ? n : most;
 		const int err = read_blocks(reader, paxos_ring_block(ring, place), count);
 
 		if (!err) {
@@ -360,31 +287,19 @@ static int load_blocks(const struct paxos_ring *ring, struct paxos_ring_reader *
 static u32 batch_blocks(const struct paxos_ring *ring, u64 place,
 			const struct paxos_journal_batch *w)
 {
-	const u32 flags = be32_to_cpu(w->length) & ~PAXOS_JOURNAL_BYTES;
-	const u32 blocks = paxos_batch_blocks(w);
+	const u32 length = be32_to_cpu(w->length);
 
-	if (be64_to_cpu(w->number) < ring->head.number || paxos_batch_length(w) < sizeof(*w) ||
-	    (flags && (flags & ~PAXOS_JOURNAL_LONG_NEXT) != PAXOS_JOURNAL_XXH64) ||
-	    blocks > (flags ? PAXOS_JOURNAL_LONG : PAXOS_JOURNAL_BATCH) ||
-	    blocks > paxos_ring_left(ring, place))
+	if (be64_to_cpu(w->number) < ring->head.number || length < sizeof(*w) ||
+	    length > PAXOS_BATCH_BYTES ||
+	    length > paxos_ring_left(ring, place) * PAXOS_JOURNAL_BLOCK)
 		return 0;
-	if (blocks > PAXOS_JOURNAL_BATCH &&
-	    (be32_to_cpu(w->node) & ~PAXOS_JOURNAL_BYTES) != header_checksum(ring, w))
-		return 0;
-	return blocks;
+	return DIV_ROUND_UP(length, PAXOS_JOURNAL_BLOCK);
 }
 
 static bool is_intact(const struct paxos_ring *ring, const u8 *batch,
 		      const struct paxos_journal_batch *w)
 {
-	return be64_to_cpu(w->checksum) == batch_checksum(ring, batch, w);
-}
-
-/* One false header in 256 passes header_checksum(), and values may repeat it in each block. */
-static bool is_decoy(const struct paxos_ring_reader *reader, const struct paxos_journal_batch *w)
-{
-	return w->before == reader->decoy.before && w->number == reader->decoy.number &&
-	       w->length == reader->decoy.length;
+	return be64_to_cpu(w->checksum) == batch_checksum(ring, batch, be32_to_cpu(w->length));
 }
 
 /* Does an intact batch begin at @place? Returns 1 if so, 0 if not, or the errno of the disk. */
@@ -400,17 +315,13 @@ static int find_batch(const struct paxos_ring *ring, struct paxos_ring_reader *r
 		return err;
 	memcpy(&w, *batch, sizeof(w));
 	blocks = batch_blocks(ring, place, &w);
-	if (!blocks || is_decoy(reader, &w))
+	if (!blocks)
 		return 0;
 	err = load_blocks(ring, reader, place, blocks, batch);
 	if (err)
 		return err;
 	/* A bad disk may return another header when the block is read again. */
-	if (!memcmp(&w, *batch, sizeof(w)) && is_intact(ring, *batch, &w))
-		return 1;
-	if (blocks > PAXOS_JOURNAL_BATCH)
-		reader->decoy = w;
-	return 0;
+	return !memcmp(&w, *batch, sizeof(w)) && is_intact(ring, *batch, &w);
 }
 
 /* Do the bytes from @at to @end consist of whole slots? */
@@ -434,7 +345,7 @@ static bool has_slots(const u8 *batch, u32 at, u32 end)
  */
 static bool is_well_formed(const u8 *batch, const struct paxos_journal_batch *w)
 {
-	const u32 length = paxos_batch_length(w), at = paxos_batch_node(w);
+	const u32 length = be32_to_cpu(w->length), at = be32_to_cpu(w->node);
 	struct paxos_journal_node node;
 
 	if (at > length || length - at < sizeof(node) || length - at > PAXOS_BATCH_NODE_MAX)
@@ -452,25 +363,14 @@ static bool is_next(const struct paxos_ring *ring, const struct paxos_journal_ba
 	       (ring->head.number == ring->tail.number || be64_to_cpu(w->before) == ring->before);
 }
 
-/* The batch after @lost batches begins within this many blocks of the head, even after a wrap. */
-static u64 gap_reach(const struct paxos_ring *ring, const struct paxos_ring_reader *reader,
-		     u64 lost)
-{
-	const u64 longest = paxos_ring_longest(ring);
-	const u64 first = reader->long_next ? longest : PAXOS_JOURNAL_BATCH;
-
-	return first + (lost - 1) * longest + PAXOS_JOURNAL_BATCH;
-}
-
 /* Can the batch @number begin at @place, if all batches from the head up to it are lost? */
-static bool is_in_place(const struct paxos_ring *ring, const struct paxos_ring_reader *reader,
-			u64 place, u64 number)
+static bool is_in_place(const struct paxos_ring *ring, u64 place, u64 number)
 {
 	const u64 lost = number - ring->head.number, distance = place - ring->head.place;
 
 	if (!lost)
 		return !distance;
-	return lost <= distance && distance < gap_reach(ring, reader, lost) &&
+	return lost <= distance && distance < (lost + 1) * PAXOS_JOURNAL_BATCH &&
 	       paxos_ring_left(ring, place) >= PAXOS_JOURNAL_BATCH;
 }
 
@@ -486,7 +386,7 @@ static int take_batch(struct paxos_ring *ring, struct paxos_ring_reader *reader,
 	memcpy(&w, batch, sizeof(w));
 	if (!is_well_formed(batch, &w))
 		return reader_refuse(reader, WHY_DAMAGED);
-	memcpy(&node, batch + paxos_batch_node(&w), sizeof(node));
+	memcpy(&node, batch + be32_to_cpu(w.node), sizeof(node));
 	number = be64_to_cpu(w.number);
 	if (number > ring->head.number) {
 		/* No checksum links the two sides of a gap, but an abandoned history is older. */
@@ -505,10 +405,6 @@ static int take_batch(struct paxos_ring *ring, struct paxos_ring_reader *reader,
 	if (node.flags & PAXOS_JOURNAL_SETTLED)
 		gaps->open = false;
 	reader->boot = be32_to_cpu(node.boot);
-	reader->long_next = be32_to_cpu(w.length) & PAXOS_JOURNAL_LONG_NEXT;
-	/* A disk may have lost the writes of the superblocks that named the version. */
-	if (be32_to_cpu(w.length) & PAXOS_JOURNAL_XXH64)
-		ring->version = 2;
 	ring_advance(ring, &w);
 	return 1;
 }
@@ -541,7 +437,7 @@ int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, c
 			if (!paxos_ring_is_bad_block(found) ||
 			    ++reader->unreadable > UNREADABLE_MAX)
 				return found;
-			if (place - ring->head.place < gap_reach(ring, reader, 1)) {
+			if (place - ring->head.place < PAXOS_END_BLOCKS) {
 				reader->gaps.error = found;
 				unknown = true;
 			}
@@ -549,7 +445,7 @@ int paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader, c
 		if (found <= 0)
 			continue;
 		memcpy(&w, *batch, sizeof(w));
-		if (is_in_place(ring, reader, place, be64_to_cpu(w.number)))
+		if (is_in_place(ring, place, be64_to_cpu(w.number)))
 			return take_batch(ring, reader, place, *batch);
 		ring->reached = max(ring->reached, be64_to_cpu(w.number) + 1);
 	}
@@ -606,8 +502,8 @@ int paxos_ring_check(struct paxos_ring *ring, struct paxos_ring_reader *reader, 
 
 	while ((err = paxos_ring_read(ring, reader, &batch)) > 0) {
 		memcpy(&w, batch, sizeof(w));
-		length = paxos_batch_length(&w) - paxos_batch_node(&w);
-		memcpy(node, batch + paxos_batch_node(&w), length);
+		length = be32_to_cpu(w.length) - be32_to_cpu(w.node);
+		memcpy(node, batch + be32_to_cpu(w.node), length);
 	}
 	if (!err && length)
 		err = paxos_ring_check_open(reader, (const void *)node);
@@ -622,7 +518,7 @@ static void collect_ids(const u8 *batch, u64 trim, u64 n, struct paxos_wire_vid 
 	u32 at;
 
 	memcpy(&head, batch, sizeof(head));
-	for (at = sizeof(head); at < paxos_batch_node(&head);
+	for (at = sizeof(head); at < be32_to_cpu(head.node);
 	     at += paxos_ring_slot_size(be32_to_cpu(w.length))) {
 		memcpy(&w, batch + at, sizeof(w));
 		if (be64_to_cpu(w.instance) - trim - 1 < n)
@@ -682,54 +578,26 @@ bool paxos_ring_verify_super(const struct paxos_ring *ring, u64 block, const u8 
 	       !memcmp(w.id, ring->id, sizeof(w.id)) && be64_to_cpu(w.generation) == generation;
 }
 
-/* Hash the next piece of a long batch. After its last piece, move the head past it. */
-static bool verify_piece(struct paxos_ring *ring, struct paxos_ring_part *part, const u8 *bytes,
-			 u32 n)
-{
-	const struct paxos_journal_batch *w = &part->header;
-	const u32 left = paxos_batch_blocks(w) - part->blocks;
-
-	if (n < min_t(u32, left, PAXOS_JOURNAL_BATCH))
-		return false;
-	part->hash = hash_piece(part->hash, bytes, part->blocks * PAXOS_JOURNAL_BLOCK, w);
-	part->blocks += PAXOS_JOURNAL_BATCH;
-	if (left > PAXOS_JOURNAL_BATCH)
-		return true;
-	part->blocks = 0;
-	if (be64_to_cpu(w->checksum) != finish_checksum(ring, part->hash) || !is_next(ring, w))
-		return false;
-	ring_advance(ring, w);
-	return true;
-}
-
 /**
- * paxos_ring_verify - move the head past the batches that end in some blocks
+ * paxos_ring_verify - move the head past the batches that lie wholly in some blocks
  * @ring: the ring
- * @part: the blocks of the batch at the head that earlier calls have had; zero at first
- * @bytes: the blocks after these, which must contain a whole batch or the next piece of a long one
+ * @bytes: the blocks from the head on, which must contain at least one whole batch
  * @n: number of these blocks; the batch after the last one that was written begins after them
  *
  * Return: false if the head has stopped at a damaged batch.
  */
-bool paxos_ring_verify(struct paxos_ring *ring, struct paxos_ring_part *part, const u8 *bytes,
-		       u32 n)
+bool paxos_ring_verify(struct paxos_ring *ring, const u8 *bytes, u32 n)
 {
 	const u64 first = ring->head.place;
 	struct paxos_journal_batch w;
 	u32 blocks;
 
-	if (part->blocks)
-		return verify_piece(ring, part, bytes, n);
 	while (ring->head.place < first + n) {
 		const u64 at = ring->head.place - first;
 		const u8 *batch = bytes + at * PAXOS_JOURNAL_BLOCK;
 
 		memcpy(&w, batch, sizeof(w));
 		blocks = batch_blocks(ring, ring->head.place, &w);
-		if (!at && blocks > PAXOS_JOURNAL_BATCH) {
-			*part = (struct paxos_ring_part){ .header = w };
-			return verify_piece(ring, part, bytes, n);
-		}
 		if (at + blocks > n)
 			return at > 0;
 		if (!blocks || !is_intact(ring, batch, &w) || !is_next(ring, &w))

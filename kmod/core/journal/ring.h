@@ -9,9 +9,11 @@
 
 #include "types/port.h"
 
-/* The greatest lengths of a short and of a long batch, in bytes. */
+/* Length of the longest batch in bytes. */
 #define PAXOS_BATCH_BYTES	(PAXOS_JOURNAL_BATCH * PAXOS_JOURNAL_BLOCK)
-#define PAXOS_LONG_BYTES	(PAXOS_JOURNAL_LONG * PAXOS_JOURNAL_BLOCK)
+
+/* A batch and the next one begin within this many blocks, even if the ring wraps between them. */
+#define PAXOS_END_BLOCKS	(2 * PAXOS_JOURNAL_BATCH)
 
 /*
  * Maximum number of bytes from the start of a &struct paxos_journal_node to the end of its batch.
@@ -22,7 +24,7 @@
  * struct paxos_disk - the disk of a journal; its functions may sleep, and return a negative errno
  *	or 0
  * @blocks: length of the disk in blocks
- * @read: read @n blocks, at most PAXOS_JOURNAL_LONG, and point @bytes at their contents; the
+ * @read: read @n blocks, at most PAXOS_JOURNAL_BATCH, and point @bytes at their contents; the
  *	contents are aligned to 8 bytes, and valid until the next call
  * @write: write the first @n blocks of &paxos_journal.buf to the disk at @block, and wait until
  *	they are durable
@@ -51,7 +53,6 @@ struct paxos_ring_mark {
  * @id: random number that identifies the journal; also the key for its checksums
  * @group: id of the group
  * @node: node id, 0 = no node has used the journal
- * @version: version of the format in which the next superblocks and batches are written
  * @repairs: number of repairs. Each ends with a superblock, which stores this number. P32b
  * @generation: number of the last superblock
  * @blocks: length of the ring in blocks, without the superblocks
@@ -64,7 +65,6 @@ struct paxos_ring {
 	u8 id[16];
 	u32 group;
 	u8 node;
-	u8 version;
 	u32 repairs;
 	u64 generation;
 	u64 blocks;
@@ -93,18 +93,6 @@ struct paxos_ring_gaps {
 };
 
 /**
- * struct paxos_ring_part - the first part of a long batch, which is verified in several reads
- * @header: header of the batch
- * @blocks: number of blocks that have been hashed, 0 = no such batch is under way
- * @hash: their hash
- */
-struct paxos_ring_part {
-	struct paxos_journal_batch header;
-	u32 blocks;
-	u64 hash;
-};
-
-/**
  * struct paxos_ring_reader - reads a ring
  * @disk: the disk
  * @bytes: contents of the blocks that were read last
@@ -113,8 +101,6 @@ struct paxos_ring_part {
  * @failed: position after the last long read that has failed, 0 = none
  * @unreadable: number of short reads in the ring that have failed
  * @boot: boot counter in the last batch that was read
- * @long_next: the batch at the head may be long
- * @decoy: the last header of a long batch whose checksum was wrong
  * @gaps: the batches that were skipped
  * @supers: number of valid superblocks
  * @version: after a failure: version of the journal's format if that is not known here, or else 0
@@ -128,29 +114,11 @@ struct paxos_ring_reader {
 	u64 failed;
 	u32 unreadable;
 	u32 boot;
-	bool long_next;
-	struct paxos_journal_batch decoy;
 	struct paxos_ring_gaps gaps;
 	u32 supers;
 	u32 version;
 	const char *why;
 };
-
-static inline u32 paxos_batch_length(const struct paxos_journal_batch *w)
-{
-	return be32_to_cpu(w->length) & PAXOS_JOURNAL_BYTES;
-}
-
-static inline u32 paxos_batch_blocks(const struct paxos_journal_batch *w)
-{
-	return DIV_ROUND_UP(paxos_batch_length(w), PAXOS_JOURNAL_BLOCK);
-}
-
-/* Get the offset of the batch's &struct paxos_journal_node. */
-static inline u32 paxos_batch_node(const struct paxos_journal_batch *w)
-{
-	return be32_to_cpu(w->node) & PAXOS_JOURNAL_BYTES;
-}
 
 /* Convert a position in the ring to the number of a block on the disk. */
 static inline u64 paxos_ring_block(const struct paxos_ring *ring, u64 place)
@@ -195,15 +163,12 @@ static inline u32 paxos_ring_node_size(const struct paxos_journal_node *node)
 
 /* With these values of &paxos_ring_reader.why, only a new journal helps. */
 extern const char paxos_ring_damaged[], paxos_ring_invalid[];
-extern const char paxos_ring_no_memory[];
 
 u64 paxos_ring_least(u64 log_size);
 u64 paxos_ring_log_size(u64 bytes);
-u32 paxos_ring_longest(const struct paxos_ring *ring);
-u32 paxos_ring_end_blocks(const struct paxos_ring *ring);
 void paxos_ring_make(struct paxos_ring *ring, const u8 id[16], u64 blocks);
 u64 paxos_ring_write_super(struct paxos_ring *ring, u8 *block);
-u32 paxos_ring_append(struct paxos_ring *ring, u8 *batch, u32 node, u32 length, bool long_next);
+u32 paxos_ring_append(struct paxos_ring *ring, u8 *batch, u32 node, u32 length);
 int __must_check paxos_ring_open(struct paxos_ring *ring, struct paxos_ring_reader *reader);
 void paxos_ring_rewind(struct paxos_ring *ring, struct paxos_ring_reader *reader);
 int __must_check paxos_ring_read(struct paxos_ring *ring, struct paxos_ring_reader *reader,
@@ -219,7 +184,6 @@ int __must_check paxos_ring_check_decided(const struct paxos_ring *ring,
 					  struct paxos_wire_vid *ids);
 bool __must_check paxos_ring_verify_super(const struct paxos_ring *ring, u64 block,
 					  const u8 *bytes);
-bool __must_check paxos_ring_verify(struct paxos_ring *ring, struct paxos_ring_part *part,
-				    const u8 *bytes, u32 n);
+bool __must_check paxos_ring_verify(struct paxos_ring *ring, const u8 *bytes, u32 n);
 
 #endif

@@ -16,7 +16,7 @@ void paxos_scrub_begin(struct paxos_scrub_pass *pass, const struct paxos_ring *w
 
 static enum paxos_scrub_step plan_read(struct paxos_scrub_pass *pass, u64 end)
 {
-	const u64 place = pass->ring.head.place + pass->part.blocks;
+	const u64 place = pass->ring.head.place;
 	const u64 most = min_t(u64, paxos_ring_left(&pass->ring, place), PAXOS_JOURNAL_BATCH);
 
 	if (place >= end)
@@ -59,16 +59,12 @@ enum paxos_scrub_step paxos_scrub_next(struct paxos_scrub_pass *pass,
 	if (ring->head.number < written->tail.number) {
 		ring->tail = written->tail;
 		ring->head = written->tail;
-		pass->part.blocks = 0;
 	}
-	/* Stop at the end of a long batch, or a bad block after it would count against it. */
-	if (pass->part.blocks)
-		return plan_read(pass, ring->head.place + paxos_batch_blocks(&pass->part.header));
 	if (ring->head.number < pass->end)
 		return plan_read(pass, written->head.place);
 	/* The blocks that were written during the pass are not free. The next pass checks them. */
 	ring->head.place = max(ring->head.place, written->head.place);
-	pass->near = written->head.place + paxos_ring_end_blocks(written);
+	pass->near = written->head.place + PAXOS_END_BLOCKS;
 	return plan_read(pass, pass->last);
 }
 
@@ -107,7 +103,7 @@ int paxos_scrub_check(struct paxos_scrub_pass *pass, const u8 *bytes, int err)
 	}
 	if (paxos_scrub_reads_free(pass))
 		return check_free(pass, err);
-	if (!err && paxos_ring_verify(ring, &pass->part, bytes, pass->n))
+	if (!err && paxos_ring_verify(ring, bytes, pass->n))
 		return 0;
 	pass->damage.batch = ring->head.number;
 	return 1;
@@ -116,5 +112,5 @@ int paxos_scrub_check(struct paxos_scrub_pass *pass, const u8 *bytes, int err)
 /* Get the number of blocks of the ring that the pass has not reached yet. */
 u64 paxos_scrub_left(const struct paxos_scrub_pass *pass)
 {
-	return pass->last - min(pass->last, pass->ring.head.place + pass->part.blocks);
+	return pass->last - min(pass->last, pass->ring.head.place);
 }

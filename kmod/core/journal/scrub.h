@@ -26,7 +26,6 @@ struct paxos_damage {
 /**
  * struct paxos_scrub_pass - one reading of the superblocks, the batches and the free blocks
  * @ring: the ring when the pass began; its head is the next batch or free block to read
- * @part: the blocks of a long batch at that head that have been read
  * @supers: number of superblocks that have been read
  * @end: number of the first batch that the pass does not check
  * @last: position at which the pass ends
@@ -38,7 +37,6 @@ struct paxos_damage {
  */
 struct paxos_scrub_pass {
 	struct paxos_ring ring;
-	struct paxos_ring_part part;
 	u32 supers;
 	u64 end;
 	u64 last;

@@ -111,7 +111,6 @@ void paxos_change_drop_peer(struct paxos_core *core, u8 node)
 	memset(paxos_core_peer(core, node), 0, sizeof(struct paxos_peer));
 	core->members &= ~paxos_node_bit(node);
 	core->encrypting &= core->members;
-	core->traffic.readers &= core->members;
 	core->hello_at = core->now;
 	paxos_rekey_go_on(core);
 	paxos_quiesce_member_changed(core);

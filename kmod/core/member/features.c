@@ -10,7 +10,6 @@
 #include "encryption.h"
 #include "features.h"
 #include "replica/supply.h"
-#include "traffic.h"
 
 static struct paxos_out *send_features(struct paxos_core *core, u8 to, u64 nonce,
 				       struct paxos_outbox *ob)
@@ -62,10 +61,9 @@ bool paxos_features_refuses(struct paxos_core *core, const struct paxos_header *
 }
 
 /* Called for each HELLO that is accepted. @same_boot: the previous one had the same boot. */
-void paxos_features_hello(struct paxos_core *core, const struct paxos_header *header,
-			  const struct paxos_msg *msg, bool same_boot, struct paxos_outbox *ob)
+void paxos_features_hello(struct paxos_core *core, u8 from, const struct paxos_msg *msg,
+			  bool same_boot, struct paxos_outbox *ob)
 {
-	const u8 from = header->sender;
 	struct paxos_features *f = &paxos_core_peer(core, from)->features;
 
 	if (!same_boot || may_have_restarted(core, msg)) {
@@ -73,31 +71,12 @@ void paxos_features_hello(struct paxos_core *core, const struct paxos_header *he
 		paxos_core_peer(core, from)->admitted = true;
 		paxos_core_peer(core, from)->path = (struct paxos_path){ .nonce = 0 };
 		paxos_supply_forget(core, from);
-		paxos_traffic_forget(core, header, same_boot);
 		paxos_intake_drop_from(&core->intake[from - 1], 0, core->log.pool);
 	}
 	if (!f->nonce || core->now < f->ask_at || !send_features(core, from, f->nonce, ob))
 		return;
 	f->wait = f->wait ? min_t(u32, 2 * f->wait, PAXOS_FEATURES_MAX_MS) : PAXOS_HELLO_MS;
 	f->ask_at = core->now + f->wait;
-}
-
-/*
- * Let the journal take the new format once all members read it. Until then, this host can go back
- * to release 0.8. After a start, the service needs a moment to add the learners.
- */
-void paxos_features_tick(struct paxos_core *core)
-{
-	const u64 upgraded = paxos_features_members(core, PAXOS_FEATURE_JOURNAL_2);
-	const u64 nodes = core->members | core->membership.options.voters;
-
-	if (!paxos_core_has_identity(core) || nodes & ~(upgraded | paxos_core_self(core)) ||
-	    !(core->config.release.features & PAXOS_FEATURE_JOURNAL_2))
-		core->upgraded_at = 0;
-	else if (!core->upgraded_at)
-		core->upgraded_at = max(core->now, 1ULL);
-	else if (core->now >= core->upgraded_at + PAXOS_HELLO_MS)
-		core->journal_version = PAXOS_JOURNAL_LATEST;
 }
 
 enum paxos_reason paxos_features_receive(struct paxos_core *core, const struct paxos_header *header,

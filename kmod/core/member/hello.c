@@ -16,7 +16,6 @@
 #include "replica/plausible.h"
 #include "replica/rekey.h"
 #include "state/divergence.h"
-#include "traffic.h"
 #include "transport/flow.h"
 #include "transport/loss.h"
 
@@ -254,9 +253,7 @@ enum paxos_reason paxos_bootstrap_receive_hello(struct paxos_core *core, u8 from
 		if (reason == PAXOS_REASON_IDENTITY && core->descent.jumps)
 			paxos_bootstrap_send_init(core, paxos_node_bit(from), ob);
 	}
-	paxos_features_hello(core, header, msg, known, ob);
-	if (msg->hello.has_traffic)
-		paxos_traffic_hello(core, header, msg);
+	paxos_features_hello(core, from, msg, known, ob);
 	if (news) {
 		note = paxos_outbox_note(ob, PAXOS_NOTE_MEMBER);
 		if (note)
@@ -290,13 +287,10 @@ static u64 members_to_ask(const struct paxos_core *core)
 static void greet_members(struct paxos_core *core, struct paxos_outbox *ob)
 {
 	const u64 asked = members_to_ask(core);
-	struct paxos_out *question = paxos_core_send_hello(core, asked, true, ob);
 
-	if (question)
+	if (paxos_core_send_hello(core, asked, true, ob))
 		paxos_flow_asked(core, asked);
-	paxos_traffic_announce(core, question, ob);
-	paxos_traffic_announce(core, paxos_core_send_hello(core, core->members & ~asked, false, ob),
-			       ob);
+	paxos_core_send_hello(core, core->members & ~asked, false, ob);
 }
 
 /* A learner reports to the voters, and to the members that may depend on it as their relay. */
@@ -327,8 +321,6 @@ void paxos_bootstrap_tick(struct paxos_core *core, struct paxos_outbox *ob)
 	paxos_hold_check(core, ob);
 	if (core->now >= core->hello_at) {
 		paxos_change_tick(core, ob);
-		paxos_features_tick(core);
-		paxos_traffic_tick(core);
 		/*
 		 * A restarted voter does not vote until its questions are answered. So it repeats
 		 * its questions sooner than usual, in case a question was lost.

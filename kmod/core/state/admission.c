@@ -16,28 +16,9 @@
 /* Each sample adds 1/INCREASE of the group's target, so that the nodes converge to equal shares. */
 #define INCREASE	16
 
-#define SHORT_BATCH	(PAXOS_JOURNAL_BATCH * PAXOS_JOURNAL_BLOCK)
-
-/*
- * A value waits for one write and is in the next. With long batches, these two writes may take as
- * long as CYCLE_QUARTERS / 4 short batches would. The disk then transfers for half of its time.
- */
-#define CYCLE_QUARTERS	13
-
-/* The free room of the log must last for the dozens of writes of a trim. */
-#define ROOM_PART	16
-
-/* One sample may be an outlier, so it changes the bytes for the disks by at most these parts. */
-#define RISE_PART	8
-#define FALL_PART	4
-
-/*
- * A pause lasts this part of the journal's last write, and at most PAUSE_MAX_MS. A long batch takes
- * longer to fill and to hash, so its pause is LONG_PAUSES times as long.
- */
+/* A pause lasts this part of the journal's last write, and at most PAUSE_MAX_MS. */
 #define PAUSE_PART	12
 #define PAUSE_MAX_MS	3U
-#define LONG_PAUSES	3
 
 static void mark_run(struct paxos_submission *first, struct paxos_submission *last)
 {
@@ -142,7 +123,7 @@ void paxos_admission_pause(struct paxos_core *core)
 	struct paxos_admission *a = &core->submissions.admission;
 
 	if (ms && !a->resumes_at)
-		a->resumes_at = core->now + (a->disk.extra ? LONG_PAUSES * ms : ms);
+		a->resumes_at = core->now + ms;
 }
 
 /* Measure what the group decides until @s is decided, which has just been admitted. */
@@ -158,87 +139,15 @@ void paxos_admission_begin_sample(struct paxos_core *core, const struct paxos_su
 	};
 }
 
-/* The next load may consist of short values, or meet a slower disk. */
-static void end_bulk_load(struct paxos_core *core)
-{
-	struct paxos_admission *a = &core->submissions.admission;
-
-	a->budget -= paxos_admission_extra(core);
-	memset(&a->disk, 0, sizeof(a->disk));
-}
-
-/* A write has ended under a bulk load, or ends that load. The core has not noted @d yet. */
-void paxos_admission_measure_disk(struct paxos_core *core, const struct paxos_durable *d)
-{
-	struct paxos_admission_disk *disk = &core->submissions.admission.disk;
-	const u64 ns = core->now_ns - max(core->flush_ns, disk->ended_ns);
-	struct paxos_write_sample write = { .bytes = d->bytes };
-
-	if (!d->longest)
-		return end_bulk_load(core);
-	disk->longest = d->longest;
-	disk->ended_ns = core->now_ns;
-	if (d->next || core->awaited <= core->durable)
-		return;
-	/* The write may have begun before an answer waited for it. */
-	write.us = (u32)min_t(u64, max(div_u64(ns, 1000) + 1000, 1000ULL * d->ms) - 1000,
-			      1000 * PAXOS_RETRY_MAX_MS);
-	disk->last[1] = disk->last[0];
-	disk->last[0] = write;
-	if (write.bytes <= SHORT_BATCH) {
-		disk->last_short[1] = disk->last_short[0].us ? disk->last_short[0] : write;
-		disk->last_short[0] = write;
-	} else if (write.us < disk->last_short[0].us) {
-		/* The short write has stalled, or the disk has become faster. */
-		disk->last_short[0].us = write.us;
-	}
-}
-
-/*
- * Estimate the time of a full short batch, on the line between a short write and a long one. The
- * time of a long write must not count as a whole, or a larger budget would raise itself.
- */
-static u32 short_batch_us(const struct paxos_admission_disk *disk)
-{
-	const struct paxos_write_sample *low = disk->last_short, *high = disk->last;
-
-	low += low[1].us < low[0].us;
-	high += high[1].bytes > high[0].bytes;
-	if (high->bytes <= SHORT_BATCH || high->us <= low->us)
-		return high->us;
-	return low->us + (u32)div_u64((u64)(high->us - low->us) * (SHORT_BATCH - low->bytes),
-				      high->bytes - low->bytes);
-}
-
-/* Get the bytes in flight that keep the disks busy, after a sample that took @us. */
-static u32 bytes_for_disks(const struct paxos_core *core, u64 us)
-{
-	const struct paxos_admission *a = &core->submissions.admission;
-	const struct paxos_admission_disk *disk = &a->disk;
-	const u64 base = paxos_admission_base(core), bulk = min_t(u64, a->sample.bulk, U32_MAX);
-	const u64 old = base + disk->extra, limit = core->log.pool->limit;
-	u64 bytes;
-
-	if (disk->longest <= SHORT_BATCH)
-		return (u32)base;
-	/* If the quorum's disks are faster than this node's, they need less time, too. */
-	us = max_t(u64, us, disk->last[0].us + disk->last[1].us);
-	bytes = div64_u64(bulk * short_batch_us(disk) * CYCLE_QUARTERS, 4 * us);
-	bytes = min(max(bytes, old - old / FALL_PART), old + old / RISE_PART);
-	/* More than two batches would only wait. */
-	bytes = min(bytes, div_u64(base * disk->longest, SHORT_BATCH));
-	bytes = min(bytes, (limit - min(paxos_log_used(&core->log), limit)) / ROOM_PART);
-	return (u32)max(bytes, base);
-}
-
 /**
  * paxos_admission_adapt - set the budget from the sample that has just ended
  * @core: the group
  * @network_us: time for which the group's throughput must be in flight, to keep the links busy
  *
  * The bytes decided during the sample were in flight when it began, from all nodes. The
- * target for that amount is what the disks need, and the bandwidth-delay product. Each node scales
- * its own part accordingly, so the target holds for any number of writers, without a message.
+ * target for that amount is the base and the bandwidth-delay product. Each node scales its own
+ * part accordingly, so the target holds for any number of writers, without a message. The speed
+ * of the disks enters only through the measured throughput.
  *
  * Context: any, under the group's lock.
  */
@@ -248,25 +157,16 @@ void paxos_admission_adapt(struct paxos_core *core, u32 network_us)
 	const u64 us = div_u64(core->now_ns - a->sample.begun_ns, 1000) + 1;
 	const u32 decided = (u32)min_t(u64, a->sample.decided, U32_MAX);
 	const u64 product = div64_u64((u64)decided * network_us, us);
-	const u32 for_disks = bytes_for_disks(core, us);
-	const u64 target = min(for_disks + product, 2ULL * core->log.window_bytes);
-	const u64 increase = target / INCREASE;
-	const u32 extra = for_disks - paxos_admission_base(core);
-	const u32 unneeded = paxos_admission_extra(core) - min(paxos_admission_extra(core), extra);
-	const u64 old = paxos_admission_budget(core);
+	const u64 target = min(paxos_admission_base(core) + product, 2ULL * core->log.window_bytes);
+	const u64 old = paxos_admission_budget(core), increase = target / INCREASE;
 	u64 budget;
 
-	/*
-	 * A stall must not halve the budget more than once. A light load lowers it only by what
-	 * long batches no longer need.
-	 */
+	/* A stall must not halve the budget more than once, and a light load must not lower it. */
 	if (decided > target)
 		budget = max(div_u64(old * target, decided), old / 2) + increase;
 	else
-		budget = max(div_u64(a->sample.admitted * target, decided) + increase,
-			     old - unneeded);
+		budget = max(div_u64(a->sample.admitted * target, decided) + increase, old);
 	budget = min_t(u64, budget, core->log.window_bytes);
 	a->budget = max_t(u32, (u32)budget, paxos_admission_least_budget(core));
-	a->disk.extra = extra;
 	a->sample.ended = false;
 }

@@ -5,7 +5,7 @@
 
 #include "state.h"
 
-/* Bytes in flight that keep a group's disks busy: two short batches of the journal. */
+/* Bytes in flight that keep a group's disks busy: two batches of the journal. */
 #define PAXOS_ADMISSION_BASE	(464U << 10)
 
 /* Bytes that a value needs in a datagram or in the journal beyond its length, roughly. */
@@ -24,14 +24,6 @@ static inline u32 paxos_admission_least_budget(const struct paxos_core *core)
 static inline u32 paxos_admission_budget(const struct paxos_core *core)
 {
 	return core->submissions.admission.budget ?: paxos_admission_base(core);
-}
-
-/* Get the part of the budget that long batches have added. */
-static inline u32 paxos_admission_extra(const struct paxos_core *core)
-{
-	const u32 base = paxos_admission_base(core), budget = paxos_admission_budget(core);
-
-	return min(core->submissions.admission.disk.extra, max(budget, base) - base);
 }
 
 /* Short values fill the window before they fill the disks, so each counts as a share of it. */
@@ -67,7 +59,6 @@ void paxos_admission_remove(struct paxos_admission *a, struct paxos_submission *
 struct paxos_submission *paxos_admission_next(struct paxos_core *core);
 void paxos_admission_pause(struct paxos_core *core);
 void paxos_admission_begin_sample(struct paxos_core *core, const struct paxos_submission *s);
-void paxos_admission_measure_disk(struct paxos_core *core, const struct paxos_durable *d);
 void paxos_admission_adapt(struct paxos_core *core, u32 network_us);
 
 #endif

@@ -44,7 +44,6 @@ enum paxos_event_type {
 	PAXOS_EVENT_CLEAR,	/* the operator clears the mark of a divergence */
 	PAXOS_EVENT_COMPARED,	/* a program has compared the log with that of a member */
 	PAXOS_EVENT_COPY,	/* a program takes a snapshot of a marked member */
-	PAXOS_EVENT_TRAFFIC_KEY,	/* a traffic key is ready, see traffic.c */
 };
 
 /**
@@ -99,8 +98,6 @@ enum paxos_event_type {
  * @restore: RESTORE: @value is chosen at the instance with this @number; the caller keeps its
  *	reference
  * @compared: COMPARED: whether the running hash of the member @node @differs at @instance
- * @traffic: TRAFFIC_KEY: the new @key of @node, NULL = none. The core sets @key to the old one,
- *	which the caller frees once no step or datagram uses it.
  * @reason: result of MESSAGE: why the message was dropped
  * @more: result of DURABLE and DROP_OWNER: the step has done only a part of the work, so the caller
  *	must repeat the event
@@ -219,10 +216,6 @@ struct paxos_event {
 			u8 node;
 			bool differs;
 		} compared;
-		struct {
-			struct paxos_traffic_key *key;
-			u8 node;
-		} traffic;
 	};
 	enum paxos_reason reason;
 	bool more;

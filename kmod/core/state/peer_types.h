@@ -76,20 +76,6 @@ struct paxos_features {
 };
 
 /**
- * struct paxos_offer - the traffic key that a member has announced, see traffic.c
- * @salt: its salt, 0 = none
- * @installed: salt of this node's key that the member holds, 0 = none
- * @key: id of the group's key from which it is derived
- * @sequence: sequence number of the last HELLO that counts
- */
-struct paxos_offer {
-	u64 salt;
-	u64 installed;
-	u16 key;
-	u64 sequence;
-};
-
-/**
  * struct paxos_comparison - a member's running hash beside this node's, see divergence.c
  * @instance: instance of the last comparison, 0 = none
  * @differs: the hashes differ at @instance
@@ -166,7 +152,6 @@ struct paxos_comparison {
  * @stream: ACCEPTs and announcements to it; valid while this node leads
  * @supply: the stream that it pulls from this node
  * @features: what its release can do
- * @offer: its traffic key
  * @path: the longest datagram that reaches it
  * @offload: whether trains reach it
  * @loss: datagrams that were lately lost on the way to it and from it
@@ -227,7 +212,6 @@ struct paxos_peer {
 	struct paxos_stream stream;
 	struct paxos_supply supply;
 	struct paxos_features features;
-	struct paxos_offer offer;
 	struct paxos_path path;
 	struct paxos_offload offload;
 	struct paxos_loss loss;

@@ -76,7 +76,6 @@ struct paxos_submission {
  * @timed: the submission whose decision ends it, NULL = no measurement is under way
  * @begun_ns: time when @timed was admitted
  * @decided: cost of all values that have been decided since then, from any node
- * @bulk: bytes of the long values among them
  * @admitted: &paxos_admission.admitted at that time
  * @starves: a value was parked at that time, and none has had its turn since
  * @ended: @timed is decided, and the budget has yet to be adapted
@@ -85,32 +84,9 @@ struct paxos_admission_sample {
 	const struct paxos_submission *timed;
 	u64 begun_ns;
 	u64 decided;
-	u64 bulk;
 	u32 admitted;
 	bool starves;
 	bool ended;
-};
-
-/* The length and the duration of a write to the journal. */
-struct paxos_write_sample {
-	u32 bytes;
-	u32 us;
-};
-
-/**
- * struct paxos_admission_disk - the speed of this node's disk; all zero without a bulk load
- * @ended_ns: time when the last write ended
- * @last: the last two writes, newest first
- * @last_short: the last two writes that were no long batches, newest first
- * @longest: see &paxos_durable.longest
- * @extra: bytes that long batches have added to the group's target
- */
-struct paxos_admission_disk {
-	u64 ended_ns;
-	struct paxos_write_sample last[2];
-	struct paxos_write_sample last_short[2];
-	u32 longest;
-	u32 extra;
 };
 
 /**
@@ -123,7 +99,6 @@ struct paxos_admission_disk {
  * @budget: no parked value is admitted while @admitted is this high, 0 = there was no sample yet
  * @resumes_at: no parked value is admitted until a tick at this time, 0 = there is no pause
  * @sample: the measurement for the next @budget
- * @disk: the measurements of the journal's writes
  */
 struct paxos_admission {
 	struct paxos_submission *first;
@@ -134,7 +109,6 @@ struct paxos_admission {
 	u32 budget;
 	u64 resumes_at;
 	struct paxos_admission_sample sample;
-	struct paxos_admission_disk disk;
 };
 
 /**

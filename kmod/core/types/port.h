@@ -24,7 +24,6 @@
 #include <linux/siphash.h>
 #include <linux/string.h>
 #include <linux/types.h>
-#include <linux/xxhash.h>
 #include <crypto/blake2s.h>
 
 /*
@@ -257,7 +256,6 @@ static inline u64 paxos_siphash_3u64(const u64 key[2], u64 a, u64 b, u64 c)
 }
 
 void paxos_blake2s(u8 out[32], const void *data, size_t len);
-u64 xxh64(const void *data, size_t len, u64 seed);
 
 #define memzero_explicit	explicit_bzero
 

@@ -23,45 +23,6 @@ struct paxos_cipher {
 			     const u8 key[PAXOS_KEY_LEN]);
 };
 
-#define PAXOS_GCM_NONCE		12
-
-/**
- * struct paxos_traffic_origin - the inputs of a traffic key, apart from the group and the sender
- * @salt: random number of the sender, 0 = there is no key
- * @mark: &paxos_key.mark of the group's key
- * @incarnation: incarnation of the sender
- * @boot: its boot
- */
-struct paxos_traffic_origin {
-	u64 salt;
-	u64 mark;
-	u8 incarnation[PAXOS_ID_BYTES];
-	u32 boot;
-};
-
-/**
- * struct paxos_traffic_key - an AES-256-GCM key of one sender, for a limited number of messages
- * @origin: the inputs from which it was derived
- * @id: &paxos_key.id of the group's key
- * @nonce_inner: SipHash-1-3 key that reduces a message for its nonce
- * @nonce_outer: SipHash-2-4 key that makes the nonce from that
- * @encrypt: as in &struct paxos_cipher; runs on several CPUs at once
- * @decrypt: likewise
- *
- * paxos_traffic_derive() fills in the numbers. The caller of the core provides the functions, and
- * keeps the cipher's key with them.
- */
-struct paxos_traffic_key {
-	struct paxos_traffic_origin origin;
-	u16 id;
-	u8 nonce_inner[16];
-	u64 nonce_outer[2];
-	void (*encrypt)(const struct paxos_traffic_key *key, u8 *buf, size_t len,
-			const u8 nonce[PAXOS_GCM_NONCE]);
-	const u8 *(*decrypt)(const struct paxos_traffic_key *key, const u8 *buf, size_t len,
-			     const u8 nonce[PAXOS_GCM_NONCE]);
-};
-
 /* Get the length of the body of an encrypted message that has @len bytes. */
 static inline size_t paxos_cipher_body(size_t len)
 {
@@ -82,9 +43,6 @@ static inline bool paxos_cipher_is_used(const u8 *buf)
 
 size_t paxos_cipher_seal(const struct paxos_cipher *cipher, const struct paxos_key *key, u64 random,
 			 u8 *buf, size_t len);
-void paxos_traffic_derive(struct paxos_traffic_key *key, u8 bytes[PAXOS_KEY_LEN],
-			  const struct paxos_key *parent, u32 group, u8 sender);
-size_t paxos_traffic_seal(const struct paxos_traffic_key *key, u8 *buf, size_t len);
 enum paxos_reason paxos_cipher_open(const struct paxos_cipher *cipher,
 				    const struct paxos_keyring *ring, const u8 **buf, size_t len);
 

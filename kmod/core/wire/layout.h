@@ -8,7 +8,6 @@
 static_assert(sizeof(struct paxos_wire_header) == 64, "the header has no holes");
 static_assert(sizeof(struct paxos_wire_options) == 24, "no holes");
 static_assert(sizeof(struct paxos_wire_hello) == 120, "no holes");
-static_assert(sizeof(struct paxos_wire_traffic) == 16, "no holes");
 static_assert(sizeof(struct paxos_wire_init) == 32, "no holes");
 static_assert(sizeof(struct paxos_wire_voter) == 24, "no holes");
 static_assert(sizeof(struct paxos_wire_seat) == 40, "no holes");

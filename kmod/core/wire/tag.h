@@ -70,8 +70,6 @@ struct paxos_subkey {
  * struct paxos_keyring - the keys of a group
  * @key: the keys
  * @universal: for each key, the hash with the result of paxos_key_expand(); NULL = there is none
- * @traffic: the traffic key of each node, by node id - 1, NULL = none; see cipher.h. A key that was
- *	replaced is freed after an RCU grace period.
  * @accepts: keys that a received datagram may use, bit i for @key[i]
  * @sends: index of the key that this node sends with
  * @newest: index of the newest key; it differs from @sends while a member may still lack the newest
@@ -83,7 +81,6 @@ struct paxos_subkey {
 struct paxos_keyring {
 	struct paxos_key key[PAXOS_KEYS];
 	struct paxos_universal *universal[PAXOS_KEYS];
-	struct paxos_traffic_key *traffic[PAXOS_NODE_MAX];
 	u8 accepts;
 	u8 sends;
 	u8 newest;

@@ -26,11 +26,6 @@ capture_end() {
 	captured=$(python3 "$capture" search "$work/capture" "$work/needles")
 }
 
-# capture_decrypt KEYFILE...: after capture_end, put the words that decrypt.py prints into $captured
-capture_decrypt() {
-	captured=$(python3 -B "${capture%/*}/decrypt.py" "$work/capture" "$work/needles" "$@")
-}
-
 # shows WORD...
 shows() {
 	local word

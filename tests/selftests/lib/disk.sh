@@ -34,9 +34,9 @@ disk() {
 	fi
 }
 
-# new_journal I: create node I's journal, by default with the minimum size
+# new_journal I: create node I's journal, with the minimum size
 new_journal() {
-	paxosctl journal create "$journals$1" size "${journal_size:-8M}" force
+	paxosctl journal create "$journals$1" size 8M force
 }
 
 # durable_cluster_of NODE...: create a new group. Each voter has a journal on its own disk.
@@ -58,13 +58,6 @@ durable_cluster() {
 	durable_cluster_of 1 2 3
 }
 
-# large_cluster: like durable_cluster, with journals that are large enough for long batches
-large_cluster() {
-	local small=(window 64 window-bytes 512K log-size 4M "${patient[@]}") journal_size=20M
-
-	durable_cluster
-}
-
 # stop NODE...
 stop() {
 	local i
@@ -81,33 +74,6 @@ start() {
 	for i; do
 		ctl "$i" -b "$work/conf.$i" || return
 	done
-}
-
-# has_format NUMBER JOURNAL...: both superblocks of each journal name this format
-has_format() {
-	local journal
-
-	for journal in "${@:2}"; do
-		dd if="$journal" bs=8K count=1 iflag=direct status=none |
-			od -An -v -w4096 -tu4 --endian=big |
-			awk -v want="$1" '$3 == want { n++ } END { exit n != 2 }' || return
-	done
-}
-
-# has_long_batch JOURNAL: one of its first blocks begins a batch of format 2 above 256 KiB
-has_long_batch() {
-	dd if="$1" bs=4M count=1 iflag=direct status=none | python3 -Sc 'import struct, sys
-lengths = [length for length, in struct.iter_unpack(">24xI4068x", sys.stdin.buffer.read())]
-sys.exit(not any(length >> 31 and length & 0xffffff > 256 << 10 for length in lengths))'
-}
-
-# write_long_batch NODE LEADER: the node's disk stalls while the lines of $work/long are decided
-write_long_batch() {
-	seq -f %032000.0f 60 >"$work/long"
-	dmsetup suspend "disk$1"
-	ctl "$2" log append "$group" - timeout 60000 <"$work/long"
-	dmsetup resume "disk$1"
-	wait_for 20 has_long_batch "$journals$1"
 }
 
 # flip_value JOURNAL TEXT: damage each copy of the value TEXT, which a start cannot do without.

@@ -191,13 +191,6 @@ load() {
 	insmod "$PAXOS_KO"
 }
 
-# renamed FROM TO: copy a module or a program, with other names for the module, its netlink family
-# and its slab caches. So two releases can run in one guest.
-renamed() {
-	sed -z 's/paxos$/paxo5/; s/paxos_\(tiny\|small\|middle\|page\)$/paxo5_\1/' "$1" >"$2"
-	chmod +x "$2"
-}
-
 # Delete all groups of the machine. Each group holds a reference to the module, and so prevents
 # rmmod.
 delete_groups() {

@@ -16,19 +16,10 @@ tests=$(readlink -f "$(dirname "$0")")
 # shellcheck disable=SC2153	# tests/selftests/guest sets it
 old=$RELEASE
 
-# with_format_1 COMMAND...: the groups that start meanwhile keep journals that release 0.8 can read
-with_format_1() {
-	local most=/sys/module/paxos/parameters/max_journal_format
-
-	[ ! -e $most ] || echo 1 >$most
-	"$@"
-	[ ! -e $most ] || echo 2 >$most
-}
-
 # check_release NAME FUNCTION [ARG...]: like check, for a case that needs the last release
 check_release() {
 	if [ -d "$old/bin" ]; then
-		with_format_1 check "last release: $1" "${@:2}"
+		check "last release: $1" "${@:2}"
 	else
 		check "last release: $1 # SKIP this tree lacks its commit; use a full clone" true
 	fi

@@ -28,32 +28,26 @@ def record(path):
             file.write(struct.pack('I', len(packet)) + packet)
 
 
-def ipv4_packets(data):
-    at = 0
-    while at < len(data):
-        length, = struct.unpack_from('I', data, at)
-        packet, at = data[at + 4:at + 4 + length], at + 4 + length
-        if packet[0] == 0x45:
-            yield packet
-
-
-def needles_in(data, needles):
-    with open(needles) as file:
-        return {name for name, digits in map(str.split, file) if bytes.fromhex(digits) in data}
-
-
 def search(path, needles):
     with open(path, 'rb') as file:
         data = file.read()
-    found = needles_in(data, needles)
-    for packet in ipv4_packets(data):
-        if packet[9] == socket.IPPROTO_TCP and len(packet) > 1000:
+    found, at = set(), 0
+    while at < len(data):
+        length, = struct.unpack_from('I', data, at)
+        packet, at = data[at + 4:at + 4 + length], at + 4 + length
+        if packet[0] != 0x45:
+            continue
+        if packet[9] == socket.IPPROTO_TCP and length > 1000:
             found.add('TCP')
         if packet[9] == socket.IPPROTO_UDP and packet[28 + 52] < len(TYPES):
             name, encrypted = TYPES[packet[28 + 52]], packet[28 + 53] & 2
             found.add(name)
             if name != 'FEATURES':
                 found.add('encrypted' if encrypted else 'clear')
+    with open(needles) as file:
+        for name, digits in map(str.split, file):
+            if name not in found and bytes.fromhex(digits) in data:
+                found.add(name)
     print('', *sorted(found), '')
 
 

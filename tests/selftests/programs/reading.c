@@ -330,12 +330,8 @@ static void share(void)
 static void leaderless(void)
 {
 	struct paxos_channel_roster r = { .call.size = sizeof(r) };
-	struct paxos_channel_budget budget = { .call.size = sizeof(budget), .extra = 1 };
 	bool said = false;
 
-	expect(paxosnl_channel_call(writer, PAXOS_CHANNEL_BUDGET, &budget.call) == -EPERM);
-	expect(!paxosnl_channel_call(reader, PAXOS_CHANNEL_BUDGET, &budget.call));
-	expect(budget.bytes >= PAXOS_VALUE_MAX && !budget.extra);
 	expect(paxosnl_channel_call(writer, PAXOS_CHANNEL_ROSTER, &r.call) == -EPERM);
 	do {
 		status(PAXOS_CHANNEL_CLEAR | PAXOS_CHANNEL_WATCH);

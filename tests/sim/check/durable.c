@@ -10,7 +10,6 @@
 #include <linux/paxos_journal.h>
 
 #include "check.h"
-#include "journal/ring.h"
 
 /* An instance on the disk. @ballot is UINT64_MAX if the value is chosen without a vote. */
 struct saved_slot {
@@ -56,12 +55,12 @@ void durable_saved(struct sim *sim, const struct sim_node *node, const uint8_t *
 	if (!*saved)
 		abort();
 	memcpy(&w, batch, sizeof(w));
-	while (at < paxos_batch_node(&w)) {
+	while (at < be32toh(w.node)) {
 		memcpy(&slot, batch + at, sizeof(slot));
 		save_slot(*saved, &slot);
 		at += sizeof(slot) + (be32toh(slot.length) + 7) / 8 * 8;
 	}
-	if (at != paxos_batch_node(&w))
+	if (at != be32toh(w.node))
 		sim_fail(sim, "durable: node %u writes a batch with a wrong length", node->id);
 	memcpy(&state, batch + at, sizeof(state));
 	(*saved)->prefix = be64toh(state.prefix);

@@ -1,23 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * P41: once a node and a restarted member have accepted each other's HELLOs, the node knows no
- * features from an earlier start of that member. P30a: a journal changes its format only after all
- * members have announced the new one.
+ * features from an earlier start of that member.
  */
 
 #include "check.h"
-
-static void check_format(struct sim *sim, struct sim_node *node)
-{
-	const struct paxos_core *core = &node->core;
-	const uint64_t nodes = core->members | core->membership.options.voters |
-			       paxos_node_bit(node->id);
-
-	if (core->journal_version > node->journal_version && nodes & ~sim->upgraded)
-		sim_fail(sim, "features: node %u takes a format that a member cannot read",
-			 node->id);
-	node->journal_version = core->journal_version;
-}
 
 static void state(struct sim *sim, struct sim_node *node)
 {
@@ -25,7 +12,6 @@ static void state(struct sim *sim, struct sim_node *node)
 
 	if (sim->plan.lie)
 		return;
-	check_format(sim, node);
 	for (i = 0; i < sim->n_nodes; i++) {
 		const struct paxos_peer *peer = &node->core.peer[i];
 		const uint64_t features = peer->features.release.features;

@@ -22,7 +22,7 @@ static void check_admission(struct sim *sim, const struct sim_node *node)
 	const struct paxos_submissions *all = &node->core.submissions;
 	const uint64_t resumes_at = all->admission.resumes_at;
 
-	if (resumes_at > node->core.now + 9 ||
+	if (resumes_at > node->core.now + 3 ||
 	    (resumes_at && resumes_at < paxos_core_deadline(&node->core)))
 		sim_fail(sim, "single: node %u pauses its admission for too long", node->id);
 	if (all->admission.first && !resumes_at &&

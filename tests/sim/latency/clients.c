@@ -131,19 +131,23 @@ static void begin_load(struct sim *sim)
 	flood_begin(sim, SETTLE);
 }
 
-/* Trim the older half of what all running nodes have. A node may have refused the last trim. */
+/* Get a node that is up for the whole scene. */
+static struct sim_node *survivor(struct sim *sim)
+{
+	return sim_node(sim, node_at_seat(sim, sim->plan.event == EVENT_LEADER_DIES));
+}
+
+/* Trim the older half of what all running nodes have. */
 static void trim_logs(struct sim *sim)
 {
+	const uint64_t last = survivor(sim)->core.log.trim;
 	struct paxos_event trim = { .type = PAXOS_EVENT_TRIM };
-	uint64_t prefix = event_trim_limit(), last = UINT64_MAX;
+	uint64_t prefix = event_trim_limit();
 	struct sim_node *node;
 
-	for (node = sim->node; node < sim->node + sim->n_nodes; node++) {
-		if (node->up) {
+	for (node = sim->node; node < sim->node + sim->n_nodes; node++)
+		if (node->up)
 			prefix = min(prefix, node->core.log.prefix);
-			last = min(last, node->core.log.trim);
-		}
-	}
 	trim.trim.to = (last + prefix + 1) / 2;
 	for (node = sim->node; trim.trim.to > last && node < sim->node + sim->n_nodes; node++)
 		if (node->up)
@@ -152,11 +156,10 @@ static void trim_logs(struct sim *sim)
 
 void steady_make_room(struct sim *sim)
 {
-	const struct sim_node *node;
+	const struct paxos_pool *pool = &survivor(sim)->pool;
 
-	for (node = sim->node; node < sim->node + sim->n_nodes; node++)
-		if (node->up && node->pool.used > node->pool.limit / 2)
-			return trim_logs(sim);
+	if (pool->used > pool->limit / 2)
+		trim_logs(sim);
 }
 
 static bool begin_read(struct sim *sim, uint8_t node, uint64_t sequence)

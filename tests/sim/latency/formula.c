@@ -10,8 +10,7 @@
  *
  * Bulk writers add one term to the median, and twice that term to the p99, however many they are:
  *
- *	backlog = max(the time in which the group decides 640 KiB, cycle) + 2 round trips
- *	cycle   = 3.25 writes of 256 KiB at a bulk writer's host, or 0 for values of up to 1 KiB
+ *	backlog = the time in which the group decides 640 KiB + 2 round trips
  *
  * An event adds a pause, in which no request may end:
  *
@@ -35,8 +34,6 @@
 #define TIMEOUT		51250	/* us for which a leader may be silent */
 #define FIRST_WINDOW	4	/* datagrams with which a flow begins, at least */
 #define BACKLOG		655360	/* bytes of bulk writers for which a request may wait */
-#define CYCLE		3.25	/* writes of a short batch, which two long ones may take together */
-#define SHORT_BATCH	262144	/* bytes */
 #define LEAST_LENGTH	512	/* a shorter value of a bulk writer counts as so many bytes */
 #define FILL_ROUNDS	8	/* in which no-ops fill the window before a change takes effect */
 
@@ -192,16 +189,6 @@ double formula_slowest(const struct sim_plan *plan, enum measure what, uint32_t 
 	return limit_of_share(plan, what, 0, count);
 }
 
-static double cycle(const struct sim_plan *plan)
-{
-	const uint64_t odd_disk = plan->bulk >> plan->odd_seat & 1 ? plan->odd_disk : 0;
-	const double transfer = plan->disk_rate ? SHORT_BATCH / (double)plan->disk_rate : 0;
-
-	if (plan->bulk_length <= PAXOS_INLINE_MAX)
-		return 0;
-	return CYCLE * ((double)max(plan->disk, odd_disk) + transfer);
-}
-
 /* Get what bulk writers may add to the limits, while the group decides @rate of their values. */
 double formula_backlog(const struct sim_plan *plan, double rate, bool tail)
 {
@@ -209,7 +196,7 @@ double formula_backlog(const struct sim_plan *plan, double rate, bool tail)
 
 	if (!plan->bulk)
 		return 0;
-	return (tail ? 2 : 1) * (fmax(1e6 * values / rate, cycle(plan)) + 2 * round_trip(plan));
+	return (tail ? 2 : 1) * (1e6 * values / rate + 2 * round_trip(plan));
 }
 
 /* May the event bring another leader? A stall may, if lost heartbeats prolong it enough. */

@@ -3,8 +3,7 @@
  * Runs scenes of latency, and prints a line for each. A scene fails if a median or a p99 exceeds
  * the limit of formula.c or a target from the knobs, or if links without loss carry many repeats.
  * With an event, its slowest request is judged too, both during the event and after it.
- * Bulk writers must keep most of the rate that short batches give them alone and without admission
- * control. Long batches trade latency for rate, so their gain is a target from the knobs.
+ * Bulk writers must keep most of the rate that they have alone and without admission control.
  */
 #include <inttypes.h>
 #include <math.h>
@@ -167,8 +166,6 @@ static void judge_bulk(const struct sim *sim, struct verdict *v)
 	double reference;
 
 	printf(" | bulk %.2f MB/s", rate * megabytes);
-	if (rate * megabytes < (double)sim->plan.least_bulk)
-		blame(v, "bulk-target", "");
 	/* Under loss, the rate of so short a run is a matter of luck. */
 	if (sim->plan.loss)
 		return;

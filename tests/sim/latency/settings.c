@@ -29,7 +29,7 @@ static const struct setting {
 static const struct setting joined[] = {
 	{ KNOB_window, 1024 }, { KNOB_window_bytes, 8 << 20 }, { KNOB_log_size, 16 << 20 },
 	{ KNOB_candidates, 1 }, { KNOB_liveness, 1 }, { KNOB_mtu, 1500 }, { KNOB_queue, 4 << 20 },
-	{ KNOB_bytes, PAXOS_VALUE_MAX }, { KNOB_end, 86400000 }, { KNOB_upgrade, UPGRADE_BEFORE },
+	{ KNOB_bytes, PAXOS_VALUE_MAX }, { KNOB_end, 86400000 },
 };
 
 static uint64_t prefer(struct sim_order *order, enum sim_knob knob, uint64_t value)

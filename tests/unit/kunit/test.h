@@ -149,8 +149,6 @@ void *kunit_kcalloc(struct kunit *test, size_t n, size_t size, gfp_t gfp);
 #define kunit_kmalloc(test, size, gfp)	kunit_kmalloc_array(test, 1, size, gfp)
 #define kunit_kzalloc(test, size, gfp)	kunit_kcalloc(test, 1, size, gfp)
 void kunit_kfree(struct kunit *test, const void *ptr);
-#define kvzalloc(size, gfp)		((void)(gfp), calloc(1, size))
-#define kvfree(ptr)			free(ptr)
 
 void kunit_log(struct kunit *test, const char *fmt, ...)
 	__printf(2, 3);

@@ -14,9 +14,7 @@
 
 #define VALUE_MAX	(PAXOS_VALUE_MAX - sizeof(TOPIC))
 #define PIECE_MAX	(VALUE_MAX - VALUE_HEAD - PIECE_HEAD)
-#define FLYING_BYTES	(1536 * KIB)	/* a queue waits at this plus the node's extra */
-#define EXTRA_MAX	(512 * KIB)	/* more only lengthens the store's commits */
-#define ASK_EVERY	(SECOND / 100)	/* for the node's budget, under a bulk load */
+#define FLYING_BYTES	(1536 * KIB)	/* with more in the handle, a queue waits */
 
 struct command {
 	TAILQ_ENTRY(command) link;
@@ -69,9 +67,6 @@ static struct queue queues[QUEUES] = {
 	QUEUE(SHORT, PAXOSNL_IN_FLIGHT / 8 * 5),
 	QUEUE(LONG, PAXOSNL_IN_FLIGHT / 8),
 };
-
-/* The bytes that long journal batches add to the node's budget, and so to each limit here. */
-static size_t node_extra;
 
 /* U1: "apply" decides by the caller. A value of format 1 has none. */
 static Kv__Caller *caller_for(struct call *call, Kv__Caller *caller)
@@ -379,11 +374,9 @@ static bool submit_piece(struct command *c, bool last)
 static void submit_pieces(struct command *c)
 {
 	const bool alone = c == TAILQ_FIRST(&c->queue->commands) && !TAILQ_NEXT(c, link);
-	const size_t least = node_extra ? (BUDGET_LEAST + node_extra) / PIECE_MAX : 0;
-	const struct budget *budget = &c->queue->budget;
 
 	while (c->length - c->sent > PIECE_MAX) {
-		if (!window_is_open(least) || !(alone || budget_is_open(budget, node_extra)))
+		if (!window_is_open() || !(alone || budget_is_open(&c->queue->budget)))
 			return;
 		if (!submit_piece(c, false))
 			return stop_pieces(c);
@@ -415,8 +408,7 @@ static struct command *first_due(struct queue *q)
 
 static bool has_room_for(const struct queue *q, const struct command *c)
 {
-	return q->flying_bytes < FLYING_BYTES + node_extra &&
-	       budget_is_open(&q->budget, node_extra) &&
+	return q->flying_bytes < FLYING_BYTES && budget_is_open(&q->budget) &&
 	       q->flying + c->length / PIECE_MAX + asks_for_rise(c) < q->slots;
 }
 
@@ -448,17 +440,6 @@ static bool queue_submit(struct queue *q)
 	return q->flying > before;
 }
 
-static void ask_for_budget(void)
-{
-	static uint64_t asked_at;
-	uint32_t bytes, extra;
-
-	if (server.now - asked_at < ASK_EVERY)
-		return;
-	asked_at = server.now;
-	node_extra = paxosnl_log_budget(server.log, &bytes, &extra) ? 0 : MIN(extra, EXTRA_MAX);
-}
-
 bool commands_submit(void)
 {
 	bool submitted = false;
@@ -466,8 +447,6 @@ bool commands_submit(void)
 
 	if (!TAILQ_EMPTY(&queues[SHORT].commands))
 		window_share();
-	if (node_extra || queues[LONG].flying || queues[SHORT].flying_bytes > BUDGET_LEAST / 2)
-		ask_for_budget();
 	for (q = queues; q < queues + QUEUES; q++)
 		submitted |= queue_submit(q);
 	return submitted;

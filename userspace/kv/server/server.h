@@ -272,8 +272,7 @@ void retention_print_counts(struct buffer *out, const char *metric);
 /* A short entry is under way, or has been applied. */
 void window_share(void);
 void window_begin_entry(void);
-/* The window holds at least @least pieces. */
-bool window_is_open(size_t least);
+bool window_is_open(void);
 void window_note_sent(void);
 void window_note_done(void);
 void window_abandon(void);

@@ -2,8 +2,7 @@
 /*
  * The window for the pieces of long entries. The log keeps the order of its values, so a short
  * entry waits behind each piece in flight. While short entries are written, on any host, the window
- * holds only as many pieces as the log takes in twice the time of one, or as the journal's long
- * batches need.
+ * holds only as many pieces as the log takes in twice the time of one.
  */
 #include "server.h"
 
@@ -32,12 +31,11 @@ void window_begin_entry(void)
 		window.size = WINDOW_MIN;
 }
 
-bool window_is_open(size_t least)
+bool window_is_open(void)
 {
 	const bool shared = server.now < window.shared_until;
-	const size_t size = shared ? MAX(window.size, least) : WINDOW_MAX;
 
-	return window.sent - window.done < MIN(size, WINDOW_MAX);
+	return window.sent - window.done < (shared ? window.size : WINDOW_MAX);
 }
 
 void window_note_sent(void)

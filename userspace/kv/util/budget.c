@@ -4,9 +4,9 @@
 
 #define TRIPS	2	/* of a write at a follower, among five voters */
 
-bool budget_is_open(const struct budget *b, size_t extra)
+bool budget_is_open(const struct budget *b)
 {
-	return b->flying < BUDGET_LEAST + extra + b->for_links;
+	return b->flying < BUDGET_LEAST + b->for_links;
 }
 
 void budget_note_sent(struct budget *b, size_t bytes)

@@ -2,8 +2,7 @@
 /*
  * How many bytes a queue of commands may have in the log's handle. The handle keeps the order of
  * its values, so any short command waits for all of them. The budget is what keeps the group busy:
- * BUDGET_LEAST and the node's extra for the disks, and for the links what the log takes in two
- * round trips.
+ * BUDGET_LEAST for the disks, and for the links what the log takes in two round trips.
  */
 #ifndef KV_BUDGET_H
 #define KV_BUDGET_H
@@ -21,8 +20,7 @@ struct budget {
 	uint64_t timed_at;
 };
 
-/* @extra is what long journal batches add to the node's own budget. */
-bool budget_is_open(const struct budget *b, size_t extra);
+bool budget_is_open(const struct budget *b);
 void budget_note_sent(struct budget *b, size_t bytes);
 /* The queue has sent all that it can for now. */
 void budget_end_burst(struct budget *b, uint64_t now);

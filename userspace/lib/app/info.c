@@ -118,24 +118,6 @@ enum paxosnl_status paxosnl_log_journaled(struct paxosnl_log *log, uint64_t *ins
 	return status;
 }
 
-enum paxosnl_status paxosnl_log_budget(struct paxosnl_log *log, uint32_t *bytes, uint32_t *extra)
-{
-	struct paxos_channel_budget budget;
-	enum paxosnl_status status;
-
-	status = log_may_use(log);
-	if (status)
-		return status;
-	if (!log->follows)
-		log_subscribe(log);
-	status = info_may_ask(log) ? : info_return(log, watch_budget(log->nl, log->group, &budget));
-	if (status)
-		return status;
-	*bytes = budget.bytes;
-	*extra = budget.extra;
-	return PAXOSNL_OK;
-}
-
 uint64_t paxosnl_log_lineage(const struct paxosnl_log *log)
 {
 	const struct reader *r = log->reader;

@@ -227,12 +227,6 @@ int watch_journal(struct paxosnl *nl, const char *name, struct paxos_channel_jou
 	return watch_ask(nl, name, PAXOS_CHANNEL_JOURNAL, &journal->call);
 }
 
-int watch_budget(struct paxosnl *nl, const char *name, struct paxos_channel_budget *budget)
-{
-	*budget = (struct paxos_channel_budget){ .call.size = sizeof(*budget) };
-	return watch_ask(nl, name, PAXOS_CHANNEL_BUDGET, &budget->call);
-}
-
 /* This opens no channel, so it does not wait for the service. */
 int watch_scrub(struct paxosnl *nl, struct paxos_channel_scrub *scrub)
 {

@@ -25,7 +25,6 @@ void watch_end_turn(struct paxosnl *nl);
 int watch_barrier(struct paxosnl *nl, uint64_t *number);
 int watch_roster(struct paxosnl *nl, const char *name, struct paxos_channel_roster *roster);
 int watch_scrub(struct paxosnl *nl, struct paxos_channel_scrub *scrub);
-int watch_budget(struct paxosnl *nl, const char *name, struct paxos_channel_budget *budget);
 int watch_journal(struct paxosnl *nl, const char *name, struct paxos_channel_journal *journal);
 int watch_hash(struct paxosnl *nl, const char *name, uint64_t instance, uint64_t *hash);
 [[nodiscard]] int watch_check_hash(struct paxosnl *nl, uint64_t instance, uint64_t hash);

@@ -15,7 +15,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
@@ -52,13 +51,7 @@ struct journal {
 };
 
 /* O_DIRECT needs aligned memory. */
-static alignas(BLOCK) uint8_t buffer[PAXOS_LONG_BYTES];
-
-/* The service reads only superblocks, and must not get a page of 2 MiB for that. */
-[[gnu::constructor]] static void avoid_huge_pages(void)
-{
-	madvise(buffer, sizeof(buffer), MADV_NOHUGEPAGE);
-}
+static alignas(BLOCK) uint8_t buffer[PAXOS_BATCH_BYTES];
 
 static int journal_read(struct paxos_disk *disk, uint64_t block, uint32_t n, const uint8_t **bytes)
 {
@@ -145,8 +138,8 @@ static int journal_begin(struct journal *j, const char *path, int flags)
 		return rc;
 	close(j->fd);
 	if (j->reader.version)
-		fail("\"%s\" has the format of version %u, and this release reads up to version %u: install a later release",
-		     path, j->reader.version, PAXOS_JOURNAL_LATEST);
+		fail("\"%s\" has the format of version %u, and this release reads version %u: install a later release",
+		     path, j->reader.version, PAXOS_JOURNAL_VERSION);
 	else if (j->device && flags & O_RDWR && j->reader.why != paxos_ring_damaged)
 		fail("\"%s\": %s; " OTHER_DEVICE, path, j->reader.why);
 	else
@@ -304,7 +297,7 @@ static int journal_format(struct journal *j, uint64_t blocks)
 		choose_copy_on_write(j->fd);
 	if (!j->device && fallocate(j->fd, 0, 0, (off_t)(blocks * BLOCK)) && errno != EOPNOTSUPP)
 		return -errno;
-	memset(buffer, 0, PAXOS_BATCH_BYTES);
+	memset(buffer, 0, sizeof(buffer));
 	for (block = 0; block < blocks && !error; block += PAXOS_JOURNAL_BATCH) {
 		progress_show("making the journal", block * BLOCK, blocks * BLOCK, PROGRESS_BYTES);
 		error = journal_write(j, block, min(blocks - block, PAXOS_JOURNAL_BATCH));
@@ -327,7 +320,7 @@ static bool journal_is_blank(struct journal *j)
 	if (!j->device)
 		return !lseek(j->fd, 0, SEEK_END);
 	return !journal_read(&j->disk, 0, PAXOS_JOURNAL_BATCH, &bytes) && !bytes[0] &&
-	       !memcmp(bytes, bytes + 1, PAXOS_BATCH_BYTES - 1);
+	       !memcmp(bytes, bytes + 1, sizeof(buffer) - 1);
 }
 
 static int journal_make(struct journal *j, uint64_t size, bool force)
@@ -542,7 +535,6 @@ static void journal_print(struct print *p, const struct journal *j,
 	print_number(p, "log-size", ", for a log-size up to",
 		     paxos_ring_log_size(paxos_ring_bytes(ring)));
 	print_number(p, "used", ", used", (ring->head.place - ring->tail.place) * BLOCK);
-	print_number(p, "format", ", format", ring->version);
 	if (!node)
 		return;
 	print_break(p);
